@@ -43,19 +43,4 @@
       </resource>
     </resources>
   </build>
-
-  <profiles>
-    <!-- Takes minutes: mvn verify -Pnightly -->
-    <profile>
-      <id>nightly</id>
-      <build>
-        <plugins>
-          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><waggle.mutations>100000</waggle.mutations></systemPropertyVariables>
-            </configuration></plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

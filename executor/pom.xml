@@ -22,6 +22,7 @@
     <dependency><groupId>ai.djl.pytorch</groupId><artifactId>pytorch-native-cpu</artifactId><classifier>${platform}</classifier><scope>runtime</scope></dependency>
 
     <!-- Spark brings these at run time. -->
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>test</scope></dependency>
     <!-- What org.waggle.common.arrow needs in tests; no class of this module names Arrow. -->
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
@@ -70,4 +71,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Takes minutes: mvn verify -Pnightly -->
+    <profile>
+      <id>nightly</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables><waggle.mutations>100000</waggle.mutations></systemPropertyVariables>
+            </configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -24,9 +24,6 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.SafetensorsFile;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.ModelFolder;
-import org.waggle.driver.state.WeightPieces;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.CachedDecoding;
 import org.waggle.executor.engine.ComputeSettings;
@@ -34,6 +31,9 @@ import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**

@@ -26,8 +26,6 @@ import org.waggle.driver.loop.Journal;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.Models;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.phase.PhaseTasks;
@@ -49,6 +47,8 @@ import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.PolicyCache;
 
 /** Runs that hold their state as on a GPU, with a processor for it, have the bytes of those that hold it in arrays. */

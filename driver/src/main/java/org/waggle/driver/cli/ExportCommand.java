@@ -6,7 +6,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.ModelExport;
+import org.waggle.executor.model.ModelExport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,7 +1,7 @@
 package org.waggle.driver.cli;
 
 import org.jspecify.annotations.Nullable;
-import org.waggle.driver.model.ModelChoice;
+import org.waggle.executor.model.ModelChoice;
 import picocli.CommandLine.Option;
 
 /** Which of the models of a run a command works with. */

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.RunFolders;
+import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 
 /** What a run needs at least: without a recipe, or in place of what one says. */

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.RecipeReader;
-import org.waggle.driver.model.RunFolders;
+import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 
 /** The type that a command computes in. */

@@ -6,7 +6,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.model.RunFolders;
+import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.RolloutPairs;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

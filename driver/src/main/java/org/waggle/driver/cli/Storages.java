@@ -3,7 +3,7 @@ package org.waggle.driver.cli;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.RunFolders;
+import org.waggle.executor.model.RunFolders;
 
 /** File systems for what a command reads before, or without, a Spark session. */
 final class Storages {

@@ -9,11 +9,11 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.judge.JudgeModel;
-import org.waggle.driver.judge.ModelJudge;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.Models;
 import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.reward.judge.JudgeModel;
+import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
  * What the models take that a recipe's rewards ask, for a person: each process that scores holds them beside its

@@ -5,11 +5,11 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.judge.JudgeReward;
-import org.waggle.driver.judge.Judgements;
-import org.waggle.driver.judge.ModelReward;
-import org.waggle.driver.judge.VerdictForm;
-import org.waggle.driver.judge.VerdictReward;
+import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.Judgements;
+import org.waggle.executor.reward.judge.ModelReward;
+import org.waggle.executor.reward.judge.VerdictForm;
+import org.waggle.executor.reward.judge.VerdictReward;
 
 /** The kinds of phases that come with Waggle, the methods that are phases of these kinds, and the models that judge. */
 public final class PhasePlugin implements Plugin {

@@ -10,12 +10,12 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.Models;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.StateHolding;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
 
 /** Measures a model with the evaluators of a recipe, through the same stages as training. */
 public final class Evaluation {

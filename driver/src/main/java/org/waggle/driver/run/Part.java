@@ -18,7 +18,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.judge.ModelJudge;
+import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
  * Phases of a run that train one model. Only that is held as state; a model that an earlier part has trained lies whole

@@ -10,7 +10,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Arrivals;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.model.Models;
+import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 
 /**

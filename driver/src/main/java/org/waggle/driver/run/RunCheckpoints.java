@@ -18,13 +18,13 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Watermark;
-import org.waggle.driver.model.ModelFolder;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.CheckpointStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.store.RolloutTable;
+import org.waggle.executor.model.ModelFolder;
 
 /** The checkpoints of a run: what goes into one beside the weights, when it becomes visible, and which are kept. */
 final class RunCheckpoints {

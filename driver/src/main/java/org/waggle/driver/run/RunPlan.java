@@ -19,11 +19,11 @@ import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.MemoryNeed;
 import org.waggle.driver.memory.MemoryPlan;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.Models;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 
 /** What a recipe would do, for a person to read before it runs. */

@@ -6,7 +6,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.loop.Phases;
-import org.waggle.driver.model.Model;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
@@ -20,6 +19,7 @@ import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.executor.engine.GradientMemory;
+import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
 
 /**

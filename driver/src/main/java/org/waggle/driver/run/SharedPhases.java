@@ -10,7 +10,7 @@ import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeWriter;
-import org.waggle.driver.model.Models;
+import org.waggle.executor.model.Models;
 
 /**
  * What arms of a comparison begin with alike, to the letter and with the same seed, so that it is run once.

@@ -11,12 +11,12 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.ModelChoice;
-import org.waggle.driver.model.RunFolders;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.stage.Measurement;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.RunFolders;
 
 /**
  * Compares what a run has trained with the promoted model: the same problems, the same draws.

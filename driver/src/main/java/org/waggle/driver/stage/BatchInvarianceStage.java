@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.OptionalInt;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.driver.state.WeightPieces;
 import org.waggle.executor.engine.BatchInvarianceCheck;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.OpenPolicy;
 

@@ -10,19 +10,20 @@ import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.util.SerializableConfiguration;
 import org.waggle.common.data.Precision;
 import org.waggle.common.storage.ChecksummedFile;
+import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Message;
-import org.waggle.driver.state.FloatBytes;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ShardCut;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.StoredMoments;
-import org.waggle.driver.state.StoredWeights;
 import org.waggle.driver.state.TrainedWeightsWriter;
 import org.waggle.driver.state.WeightShard;
+import org.waggle.executor.model.FloatBytes;
+import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -125,8 +126,9 @@ public final class CheckpointStage {
 
     private List<InitialWeights> sources(Path folder, String suffix) {
         List<InitialWeights> sources = new ArrayList<>();
+        SerializableStorage files = new SerializableStorage(hadoop.value());
         context.specs()
-                .forEach(spec -> sources.add(StoredWeights.of(hadoop, new Path(folder, spec.name() + suffix), spec)));
+                .forEach(spec -> sources.add(StoredWeights.of(files, new Path(folder, spec.name() + suffix), spec)));
         return List.copyOf(sources);
     }
 

@@ -10,6 +10,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /** Writes what is trained of a model in the order of its flat vector, as {@link StoredWeights#of} reads it. */

@@ -16,7 +16,6 @@ import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.model.RunFolders;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.run.Reports;
@@ -26,6 +25,7 @@ import org.waggle.driver.run.Screen;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.model.RunFolders;
 
 /**
  * Trains on the rows of a table, in the session that it belongs to.

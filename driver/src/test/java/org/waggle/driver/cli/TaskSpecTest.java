@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.TaskRecipe;
-import org.waggle.driver.judge.Judgements;
+import org.waggle.executor.reward.judge.Judgements;
 
 class TaskSpecTest {
     private static TaskRecipe read(String spec) {

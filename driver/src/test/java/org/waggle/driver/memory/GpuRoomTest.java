@@ -8,9 +8,9 @@ import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.Models;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 
 /** Which GPUs have room for the state of the arithmetic recipe's small model. */

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.model.Model;
-import org.waggle.driver.model.ModelFolder;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelFolder;
 
 class PromptDayTest {
     private static final Path MODEL = Path.of("../executor/src/test/resources/golden/models/llama-tied");

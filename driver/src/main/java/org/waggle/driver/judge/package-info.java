@@ -1,3 +1,0 @@
-/** Models that judge. */
-@org.jspecify.annotations.NullMarked
-package org.waggle.driver.judge;

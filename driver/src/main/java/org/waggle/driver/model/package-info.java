@@ -1,5 +1,0 @@
-/** Models as recipes name them: folders in Hugging Face layout, adapters, and random ones. */
-@NullMarked
-package org.waggle.driver.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package org.waggle.driver.spark;
+
+import java.util.OptionalInt;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.deploy.SparkHadoopUtil;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.ModelHost;
+
+/** The session's file systems and the task's GPU; without a session, default file systems and the CPU. */
+public final class SparkModelHost implements ModelHost {
+    @Override
+    public Storage storage() {
+        SparkEnv env = SparkEnv.get();
+        return new Storage(
+                env == null ? new Configuration() : SparkHadoopUtil.get().newConfiguration(env.conf()));
+    }
+
+    @Override
+    public OptionalInt gpu() {
+        return SparkEnv.get() == null ? OptionalInt.empty() : TaskGpus.ofTask();
+    }
+}

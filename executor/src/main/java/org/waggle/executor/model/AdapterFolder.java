@@ -1,0 +1,186 @@
+package org.waggle.executor.model;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * A low-rank adapter as PEFT saves it: {@code adapter_config.json}, {@code adapter_model.safetensors}, and the
+ * tokenizer that it was trained with.
+ *
+ * @param storage where it lies
+ * @param folder the folder
+ */
+record AdapterFolder(Storage storage, Path folder) {
+    private static final String A = ".lora_A.weight";
+
+    /** A buffer of VeLoRA's, which only its gradients read. */
+    private static final String FOR_GRADIENTS = ".lora_velora_embed";
+
+    private static final String PICKLED = "adapter_model.bin";
+
+    /**
+     * The adapter on the model that it names, without weights.
+     *
+     * @throws RunException if it isn't a plain LoRA, or a file or its base is missing or damaged
+     */
+    Model model(String name, PromptRecipe prompts) {
+        Set<String> tensors = tensors();
+        AdapterConfig adapter = config(tensors);
+        Path place = base(adapter);
+        int values = values(tensors);
+        ModelFolder whole = new ModelFolder(storage, place);
+        Model base = values == 0 ? whole.model(name, prompts) : whole.judge(name, prompts, values);
+        requireWeights();
+        requireTargetsAlone(
+                tensors, AdapterLayout.of(base.spec().shape(), adapter.lora()).parameters());
+        OwnTokenizer tokenizer = new OwnTokenizer(folder, own(), base.spec().files())
+                .within(base.spec().shape().vocabulary());
+        ModelSpec spec = base.spec()
+                .with(
+                        adapter.lora(),
+                        new AdapterConfig(adapter.lora(), Storage.shown(place), values > 0)
+                                .beside(values == 0 ? tokenizer.files() : judging(tokenizer.files())));
+        TokenizerCache.prompts(spec);
+        return new Model(
+                spec,
+                new ModelFolder(storage, folder).stored(WeightFiles.ADAPTER, spec.trained(), AdapterConfig.FILE),
+                base.weights(),
+                tokenizer.hints());
+    }
+
+    /** Values that a judge's adapter says; 0 for one that writes. */
+    private int values(Set<String> tensors) {
+        if (!tensors.contains(AdapterLayout.VALUES)) {
+            return 0;
+        }
+        try (WeightFiles files = WeightFiles.open(storage, weights())) {
+            return (int) files.spec(AdapterLayout.VALUES).shape()[0];
+        }
+    }
+
+    /** Files with the configuration beside the adapter: how it was given problems isn't its base's to say. */
+    private Map<String, String> judging(Map<String, String> files) {
+        if (storage.exists(new Path(folder, ModelFolder.CONFIG))) {
+            files.put(ModelFolder.CONFIG, new ModelFolder(storage, folder).text(ModelFolder.CONFIG));
+        }
+        return files;
+    }
+
+    /** The small files of the model that it makes of its base. */
+    Map<String, String> files() {
+        Path base = base(config(tensors()));
+        return new OwnTokenizer(folder, own(), new ModelFolder(storage, base).files()).files();
+    }
+
+    private AdapterConfig config(Set<String> tensors) {
+        String path = new Path(folder, AdapterConfig.FILE).toString();
+        return AdapterConfig.read(new ModelFolder(storage, folder).text(AdapterConfig.FILE), path, adapted(tensors));
+    }
+
+    /** The folder that it names; a relative path is looked for from here, then beside the adapter. */
+    private Path base(AdapterConfig adapter) {
+        Path named = storage.qualified(adapter.base());
+        Path beside = new Path(folder.getParent(), adapter.base());
+        Path place = storage.exists(named) ? named : beside;
+        if (!storage.exists(place)) {
+            throw notABase(adapter, "a folder; there is none from here or beside the adapter");
+        }
+        if (storage.exists(new Path(place, AdapterConfig.FILE))) {
+            throw notABase(adapter, "a whole model; that is an adapter");
+        }
+        return place;
+    }
+
+    private RunException notABase(AdapterConfig adapter, String expected) {
+        return RunException.input(
+                "Cannot read %s: base_model_name_or_path is %s (must be %s)",
+                new Path(folder, AdapterConfig.FILE), adapter.base(), expected);
+    }
+
+    private Path weights() {
+        return new Path(folder, WeightFiles.ADAPTER);
+    }
+
+    private Set<String> tensors() {
+        if (!WeightFiles.exist(storage, weights())) {
+            return Set.of();
+        }
+        try (WeightFiles files = WeightFiles.open(storage, weights())) {
+            return files.names();
+        }
+    }
+
+    /** {@code q_proj} of {@code base_model.model.model.layers.0.self_attn.q_proj.lora_A.weight}. */
+    private static Set<String> adapted(Set<String> tensors) {
+        Set<String> adapted = new TreeSet<>();
+        for (String tensor : tensors) {
+            if (tensor.endsWith(A)) {
+                String matrix = tensor.substring(0, tensor.length() - A.length());
+                adapted.add(matrix.substring(matrix.lastIndexOf('.') + 1));
+            }
+        }
+        return adapted;
+    }
+
+    private void requireWeights() {
+        if (!WeightFiles.exist(storage, weights()) && storage.exists(new Path(folder, PICKLED))) {
+            throw RunException.input(
+                    "Cannot read %s: it has %s instead of %s (load it with PEFT and save it again with save_pretrained)",
+                    folder, PICKLED, WeightFiles.ADAPTER);
+        }
+    }
+
+    /** Whole embeddings, which PEFT saves after new tokens, biases, or a head would be left out without a word. */
+    private void requireTargetsAlone(Set<String> tensors, List<Parameter> parameters) {
+        Set<String> further = new TreeSet<>(tensors);
+        Set<String> missing = new TreeSet<>();
+        for (Parameter parameter : parameters) {
+            if (!further.remove(parameter.name())) {
+                missing.add(parameter.name());
+            }
+        }
+        further.removeIf(tensor -> tensor.endsWith(FOR_GRADIENTS));
+        refuse("it has", further);
+        if (!tensors.isEmpty()) {
+            refuse("it lacks", missing);
+        }
+    }
+
+    private void refuse(String what, Set<String> tensors) {
+        if (!tensors.isEmpty()) {
+            throw RunException.input(
+                    "Cannot read %s: %s %s%s (must be A and B of its targets in every layer, and nothing else; %s)",
+                    weights(),
+                    what,
+                    tensors.iterator().next(),
+                    tensors.size() == 1 ? "" : " and %,d more".formatted(tensors.size() - 1),
+                    AdapterConfig.MERGE);
+        }
+    }
+
+    /** Small files beside the adapter: a whole tokenizer, or what there is of one. */
+    private Map<String, String> own() {
+        ModelFolder own = new ModelFolder(storage, folder);
+        Map<String, String> files = new TreeMap<>();
+        for (String name : List.of(Tokenizer.RULES_FILE, Tokenizer.CONFIG_FILE, ChatTemplate.FILE)) {
+            if (storage.exists(new Path(folder, name))) {
+                files.put(name, own.text(name));
+            }
+        }
+        return OwnTokenizer.isWhole(files) ? own.files() : files;
+    }
+}

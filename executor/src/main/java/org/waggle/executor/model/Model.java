@@ -1,0 +1,151 @@
+package org.waggle.executor.model;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.ModelRecipe.RandomLlama;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.RandomAdapter;
+import org.waggle.executor.policy.RandomWeights;
+import org.waggle.executor.tokenizer.CharacterTokenizer;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * A model of a recipe as a run begins with it.
+ *
+ * @param spec what it is
+ * @param weights where the weights that are trained come from
+ * @param base where the weights lie that an adapter is added to; the same as {@code weights} without an adapter
+ * @param hints what a person should know of it
+ */
+public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base, List<String> hints)
+        implements Serializable {
+    private static final double NORM_EPSILON = 1e-5;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Copies the hints. */
+    public Model {
+        hints = List.copyOf(hints);
+    }
+
+    /** A model that there is nothing to say of. */
+    public Model(ModelSpec spec, InitialWeights weights, InitialWeights base) {
+        this(spec, weights, base, List.of());
+    }
+
+    /** Opens it in this process, with its weights. */
+    public OpenPolicy open(ComputeSettings settings) {
+        Precision precision = settings.precision();
+        long size = ParameterLayout.of(spec.shape()).size();
+        OpenPolicy opened = OpenPolicy.of(spec, settings, new WeightPieces(base, size, precision));
+        if (!(spec.adapter() instanceof Lora lora)) {
+            return opened;
+        }
+        try (opened) {
+            WeightSource adapter = new WeightPieces(weights, spec.parameters(), spec.precision(precision));
+            return opened.adapted(spec, lora, adapter);
+        }
+    }
+
+    /** A model with random weights. */
+    public static Model random(String name, RandomLlama recipe, Seed runSeed) {
+        return random(name, recipe, runSeed, 0);
+    }
+
+    /**
+     * A model with random weights.
+     *
+     * @param values number of values that it says as a judge; 0 for a model that writes
+     */
+    static Model random(String name, RandomLlama recipe, Seed runSeed, int values) {
+        CharacterTokenizer tokenizer = new CharacterTokenizer(recipe.alphabet());
+        DecoderShape speaker = new DecoderShape(
+                tokenizer.vocabulary(),
+                recipe.hiddenSize(),
+                recipe.intermediateSize(),
+                recipe.layers(),
+                recipe.heads(),
+                recipe.keyValueHeads(),
+                recipe.hiddenSize() / recipe.heads(),
+                recipe.maxPositions(),
+                recipe.ropeTheta(),
+                NORM_EPSILON,
+                recipe.tiedEmbeddings());
+        DecoderShape shape = values == 0 ? speaker : speaker.asJudge(values);
+        RandomWeights weights =
+                new RandomWeights(shape, recipe.initStd(), runSeed.at("model").at(name));
+        return new Model(
+                new ModelSpec(name, shape, files(tokenizer, shape), recipe.prompts(), recipe.adapter()),
+                weights,
+                weights);
+    }
+
+    /** A model to measure with. */
+    public static Model of(DummyModel model) {
+        return new Model(model.spec(), model.weights(), model.weights());
+    }
+
+    /** This model with values that it says besides what it writes; new ones are 0, what is in no file. */
+    Model withValues(int values) {
+        return values == 0 ? this : new Model(spec.withValues(values), weights, base, hints);
+    }
+
+    /** This model with a critic that was trained with it. */
+    Model withCritic(StoredWeights critic) {
+        return weights instanceof StoredWeights stored ? new Model(spec, stored.with(critic), base, hints) : this;
+    }
+
+    /** This model by the name of a node that trains it. */
+    Model named(String node) {
+        return new Model(spec.named(node), weights, base, hints);
+    }
+
+    /** This model with the tokenizer among other files, which nobody need be told of. */
+    Model withTokenizer(Map<String, String> files) {
+        return new Model(spec.with(spec.adapter(), OwnTokenizer.replaced(spec.files(), files)), weights, base);
+    }
+
+    /** This model with a new adapter, which is trained instead of its weights. */
+    Model withAdapter(Lora lora, String path, Seed runSeed) {
+        ModelSpec adapted =
+                spec.with(lora, new AdapterConfig(lora, path, !spec.shape().speaks()).beside(spec.files()));
+        return new Model(
+                adapted,
+                new RandomAdapter(
+                        spec.shape(), lora, weights, runSeed.at("adapter").at(spec.name())),
+                weights);
+    }
+
+    private static Map<String, String> files(CharacterTokenizer tokenizer, DecoderShape shape) {
+        int end = tokenizer.endOfSequence();
+        int padding = tokenizer.padding();
+        String config = ModelConfig.write(shape, end, padding);
+        return Map.of(
+                Tokenizer.RULES_FILE, tokenizer.rules(),
+                Tokenizer.CONFIG_FILE, tokenizer.config(shape.maxPositions()),
+                ModelFolder.CONFIG, shape.speaks() ? config : ModelConfig.asJudge(config, shape.values(), "plain"),
+                ModelFolder.GENERATION, generation(end, padding));
+    }
+
+    private static String generation(int endOfSequence, int padding) {
+        return JSON.createObjectNode()
+                        .put("do_sample", true)
+                        .put("temperature", 1.0)
+                        .put("eos_token_id", endOfSequence)
+                        .put("pad_token_id", padding)
+                        .toPrettyString()
+                + "\n";
+    }
+}

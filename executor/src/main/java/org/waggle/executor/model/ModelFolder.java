@@ -1,0 +1,231 @@
+package org.waggle.executor.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.TensorSpec;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * A model in Hugging Face layout: {@code config.json}, {@code model.safetensors} or several files with an index,
+ * {@code tokenizer.json} and the small files beside them.
+ *
+ * @param storage where it lies
+ * @param folder the folder
+ */
+public record ModelFolder(Storage storage, Path folder) {
+    /** The numbers that define it. */
+    public static final String CONFIG = "config.json";
+
+    /** How it generates by default. */
+    public static final String GENERATION = Tokenizer.GENERATION_FILE;
+
+    private static final long LARGEST_TEXT_BYTES = 1L << 27;
+
+    private static final int MOST_TEMPLATES = 100;
+
+    private static final List<String> CARRIED = List.of(
+            CONFIG,
+            GENERATION,
+            Tokenizer.RULES_FILE,
+            Tokenizer.CONFIG_FILE,
+            "special_tokens_map.json",
+            "added_tokens.json",
+            "vocab.json",
+            "merges.txt",
+            ChatTemplate.FILE,
+            "chat_template.json");
+
+    /**
+     * Opens the model, without its weights, and checks that they fit.
+     *
+     * @param prompts how it is given the prompts of a task
+     * @throws RunException if a file is missing or damaged, or the weights aren't those of the configuration
+     */
+    public Model model(String name, PromptRecipe prompts) {
+        if (storage.exists(new Path(folder, AdapterConfig.FILE))) {
+            return new AdapterFolder(storage, folder).model(name, prompts);
+        }
+        if (!storage.exists(new Path(folder, CONFIG))) {
+            throw RunException.input(
+                    "Cannot read model %s: %s (must be a folder in Hugging Face layout; a published model comes by: hf download ORGANIZATION/NAME --local-dir FOLDER)",
+                    folder, storage.exists(folder) ? "it has no " + CONFIG : "there is no such folder");
+        }
+        DecoderShape shape = ModelConfig.read(text(CONFIG), new Path(folder, CONFIG).toString());
+        StoredWeights stored =
+                stored(WeightFiles.MODEL, ParameterLayout.of(shape).parameters(), CONFIG);
+        if (shape.speaks() && shape.tiedEmbeddings()) {
+            refuseAnotherHead();
+        }
+        ModelSpec spec = new ModelSpec(name, shape, files(), prompts, new AdapterRecipe.None());
+        TokenizerCache.prompts(spec);
+        return new Model(spec, stored, stored);
+    }
+
+    /**
+     * Opens the model as one that also says values: those of the critic in the folder, if there is one with as many;
+     * else new ones that begin at 0.
+     */
+    Model writer(String name, PromptRecipe prompts, int values) {
+        Model opened = model(name, prompts).withValues(values);
+        Path critic = new Path(folder, WeightFiles.CRITIC);
+        if (values == 0 || !storage.exists(critic)) {
+            return opened;
+        }
+        check(critic, opened.spec().critic(), CONFIG);
+        return opened.withCritic(
+                StoredWeights.critic(new SerializableStorage(storage.configuration()), folder, opened.spec()));
+    }
+
+    /**
+     * Opens the model as a judge. One that is a judge with so many values goes on as it is; of another, the head is
+     * left out, and new values begin at 0.
+     */
+    Model judge(String name, PromptRecipe prompts, int values) {
+        Model opened = model(name, prompts);
+        DecoderShape shape = opened.spec().shape();
+        if (!shape.speaks() && shape.values() == values) {
+            return opened;
+        }
+        if (opened.spec().adapter() instanceof Lora) {
+            throw RunException.input(
+                    "Invalid models.%s.path: %s (must be a whole model to make a judge of; waggle export makes one of an adapter)",
+                    name, folder);
+        }
+        DecoderShape judge = shape.asJudge(values);
+        // What is in no file is 0.
+        StoredWeights stored = stored(
+                WeightFiles.MODEL,
+                ParameterLayout.of(judge).parameters().stream()
+                        .filter(parameter -> !parameter.name().equals(ParameterLayout.VALUES))
+                        .toList(),
+                CONFIG);
+        String style = prompts instanceof PromptRecipe.Chat ? "chat" : "plain";
+        Map<String, String> files = new TreeMap<>(opened.spec().files());
+        files.computeIfPresent(CONFIG, (file, json) -> ModelConfig.asJudge(json, values, style));
+        ModelSpec spec = new ModelSpec(name, judge, files, prompts, new AdapterRecipe.None());
+        return new Model(spec, stored, stored);
+    }
+
+    /** Weights of a file in the folder, which must have these parameters. */
+    StoredWeights stored(String name, List<Parameter> parameters, String config) {
+        Path file = new Path(folder, name);
+        check(file, parameters, config);
+        return new StoredWeights(new SerializableStorage(storage.configuration()), file.toString(), parameters);
+    }
+
+    /** What lies beside the weights that are trained of a model: an adapter has its own configuration instead. */
+    public static Map<String, String> small(ModelSpec spec) {
+        Map<String, String> files = new TreeMap<>(spec.files());
+        if (spec.adapter() instanceof Lora) {
+            files.remove(GENERATION);
+        }
+        if (spec.adapter() instanceof Lora && spec.shape().speaks()) {
+            files.remove(CONFIG);
+        }
+        return inFloat32(files);
+    }
+
+    /** What lies beside all weights of a model, an adapter merged. */
+    static Map<String, String> whole(ModelSpec spec) {
+        Map<String, String> files = new TreeMap<>(spec.files());
+        files.remove(AdapterConfig.FILE);
+        return inFloat32(files);
+    }
+
+    private static Map<String, String> inFloat32(Map<String, String> files) {
+        files.computeIfPresent(CONFIG, (name, json) -> ModelConfig.withDtype(json, "float32"));
+        return files;
+    }
+
+    /**
+     * The small files of the folder by name: the tokenizer's and how to generate.
+     *
+     * @throws RunException if one that every model needs is missing
+     */
+    public Map<String, String> files() {
+        Map<String, String> files = new TreeMap<>();
+        for (String name : CARRIED) {
+            if (storage.exists(new Path(folder, name))) {
+                files.put(name, text(name));
+            }
+        }
+        furtherTemplates().forEach(name -> files.put(name, text(name)));
+        for (String required : List.of(Tokenizer.RULES_FILE, Tokenizer.CONFIG_FILE)) {
+            if (!files.containsKey(required)) {
+                throw RunException.input("Cannot read model %s: it has no %s", folder, required);
+            }
+        }
+        return files;
+    }
+
+    /** The small files that its tokenizer is opened from; an adapter without one has that of its base. */
+    public Map<String, String> tokenizer() {
+        boolean hasOne = storage.exists(new Path(folder, Tokenizer.RULES_FILE));
+        return hasOne || !storage.exists(new Path(folder, AdapterConfig.FILE))
+                ? files()
+                : new AdapterFolder(storage, folder).files();
+    }
+
+    private List<String> furtherTemplates() {
+        return storage.listSome(new Path(folder, ChatTemplate.FURTHER), MOST_TEMPLATES).stream()
+                .map(file -> ChatTemplate.FURTHER + file.getPath().getName())
+                .filter(name -> name.endsWith(ChatTemplate.SUFFIX))
+                .toList();
+    }
+
+    private void check(Path file, List<Parameter> parameters, String config) {
+        try (WeightFiles files = WeightFiles.open(storage, file)) {
+            for (TensorSpec expected : StoredWeights.tensors(parameters)) {
+                TensorSpec found = files.spec(expected.name());
+                if (!Arrays.equals(found.shape(), expected.shape())) {
+                    throw RunException.input(
+                            "Cannot read model %s: %s has shape %s (must be %s by its %s)",
+                            folder,
+                            expected.name(),
+                            Arrays.toString(found.shape()),
+                            Arrays.toString(expected.shape()),
+                            config);
+                }
+            }
+        }
+    }
+
+    /** A head that isn't the embeddings would be left out without a word. */
+    private void refuseAnotherHead() {
+        try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
+            if (files.has(ParameterLayout.HEAD) && !files.areEqual(ParameterLayout.HEAD, ParameterLayout.EMBEDDINGS)) {
+                throw RunException.input(
+                        "Cannot read model %s: %s is not %s (must be the same with tie_word_embeddings in %s)",
+                        folder, ParameterLayout.HEAD, ParameterLayout.EMBEDDINGS, CONFIG);
+            }
+        }
+    }
+
+    String text(String name) {
+        Path file = new Path(folder, name);
+        long bytes = storage.length(file);
+        if (bytes > LARGEST_TEXT_BYTES) {
+            throw RunException.input(
+                    "Cannot read %s: it has %d bytes (must be at most %d)", file, bytes, LARGEST_TEXT_BYTES);
+        }
+        return new String(storage.read(file), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,28 @@
+package org.waggle.executor.model;
+
+import java.util.OptionalInt;
+import java.util.ServiceLoader;
+import org.apache.hadoop.conf.Configuration;
+import org.waggle.common.storage.Storage;
+
+/**
+ * The file systems and the device of the process that opens a model. This module doesn't depend on Spark, so the driver
+ * module provides Spark's view of both as a service.
+ */
+public interface ModelHost {
+    /** Returns the file systems that models are read from. */
+    Storage storage();
+
+    /** Returns the index of the calling task's GPU; empty for the CPU. */
+    OptionalInt gpu();
+
+    /** Returns the host that the class path provides; without one, default file systems and the CPU. */
+    static ModelHost find() {
+        return ServiceLoader.load(ModelHost.class, ModelHost.class.getClassLoader())
+                .findFirst()
+                .orElseGet(() -> new Fixed(new Storage(new Configuration()), OptionalInt.empty()));
+    }
+
+    /** A host that is the same for every caller. */
+    record Fixed(Storage storage, OptionalInt gpu) implements ModelHost {}
+}

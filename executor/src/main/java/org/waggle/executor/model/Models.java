@@ -1,0 +1,167 @@
+package org.waggle.executor.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Kept;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.ModelRecipe.RandomLlama;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.storage.Storage;
+
+/** The models that a recipe names. */
+public final class Models {
+    private Models() {}
+
+    /** The model that each node trains, by the node's name. */
+    public static List<Model> ofNodes(Recipe recipe, Storage storage) {
+        List<PhaseRecipe> phases = recipe.phases();
+        String name = phases.get(phases.size() - 1).model();
+        if (!recipe.nodes().isEmpty()) {
+            phases.forEach(phase -> requireSame(name, phase));
+        }
+        requireOneKind(
+                recipe,
+                phases.stream().filter(phase -> phase.model().equals(name)).toList());
+        Map<String, Model> opened = new TreeMap<>();
+        List<Model> models = new ArrayList<>();
+        recipe.allNodes()
+                .forEach((node, settings) ->
+                        models.add(opened.computeIfAbsent(settings.model(), model -> open(model, recipe, storage))
+                                .named(node)));
+        return models;
+    }
+
+    /**
+     * As {@link #ofNodes}, for a run that may have begun: it goes on with the tokenizer of its checkpoint, also where
+     * an adapter has another one beside it than its base.
+     */
+    public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
+        List<Model> models = ofNodes(recipe, storage);
+        if (models.stream().allMatch(model -> model.hints().isEmpty())) {
+            return models;
+        }
+        CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
+        return store.latestIntact(told -> {})
+                .map(manifest -> store.folder(manifest.step()))
+                .map(saved -> models.stream()
+                        .map(model -> model.withTokenizer(new ModelFolder(
+                                        storage, new Path(saved, model.spec().name()))
+                                .files()))
+                        .toList())
+                .orElse(models);
+    }
+
+    private static Model open(String name, Recipe recipe, Storage storage) {
+        ModelRecipe model = recipe.model(name);
+        if (model == null) {
+            throw new IllegalStateException("Missing value: models." + name);
+        }
+        Model opened = open(name, model, recipe, storage);
+        requireRoom(recipe, opened.spec().shape().maxPositions());
+        return opened;
+    }
+
+    private static void requireRoom(Recipe recipe, int positions) {
+        recipe.phases()
+                .forEach(phase -> phase.sampling()
+                        .ifPresent(sampling ->
+                                requireRoom("phases.%s.sampler".formatted(phase.name()), sampling, positions)));
+        recipe.evaluators()
+                .forEach((name, evaluator) -> requireRoom("evaluators." + name, evaluator.sampling(), positions));
+    }
+
+    private static void requireRoom(String where, SamplingSettings settings, int positions) {
+        if (settings.maxTokens() >= positions) {
+            throw RunException.input(
+                    "Invalid max-tokens of %s: %d (must be < %d, the model's positions: a prompt has a token at least)",
+                    where, settings.maxTokens(), positions);
+        }
+    }
+
+    private static void requireSame(String name, PhaseRecipe phase) {
+        if (!phase.model().equals(name)) {
+            throw RunException.input(
+                    "Invalid phases.%s.model: %s (must be %s: a swarm trains one model)",
+                    phase.name(), phase.model(), name);
+        }
+    }
+
+    /** A judge has no head to write with. */
+    private static void requireOneKind(Recipe recipe, List<PhaseRecipe> phases) {
+        PhaseRecipe first = phases.get(0);
+        boolean writes = first.objective().trainsWriter();
+        for (PhaseRecipe phase : phases) {
+            if (phase.objective().trainsWriter() != writes) {
+                throw RunException.input(
+                        "Invalid phases.%s: %s (must name another model: phase %s trains %s)",
+                        phase.name(),
+                        writes ? "trains a judge" : "trains a model that writes",
+                        first.name(),
+                        writes ? "a model that writes" : "a judge");
+            }
+        }
+        if (!writes && !recipe.evaluators().isEmpty()) {
+            throw RunException.input(
+                    "Invalid evaluators: %s (must be {}: a judge writes nothing; waggle evaluate --ranked measures it)",
+                    recipe.evaluators().keySet());
+        }
+    }
+
+    private static Model open(String name, ModelRecipe model, Recipe recipe, Storage storage) {
+        int values = values(name, recipe);
+        boolean judges = trains(name, recipe).anyMatch(objective -> !objective.trainsWriter());
+        if (model instanceof Pretrained pretrained) {
+            ModelFolder folder = new ModelFolder(storage, storage.qualified(pretrained.path()));
+            Model opened = judges
+                    ? folder.judge(name, pretrained.prompts(), values)
+                    : folder.writer(name, pretrained.prompts(), values);
+            return withAdapter(opened, pretrained, new Seed(recipe.seed()), storage);
+        }
+        return judges
+                ? Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), values)
+                : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()))
+                        .withValues(values);
+    }
+
+    /** Losses that phases descend with a model. */
+    private static Stream<Objective> trains(String name, Recipe recipe) {
+        return recipe.phases().stream()
+                .filter(phase -> phase.model().equals(name))
+                .map(PhaseRecipe::objective);
+    }
+
+    /** How many values the model must say, by the phases that train it. */
+    public static int values(String name, Recipe recipe) {
+        return trains(name, recipe).mapToInt(Objective::values).max().orElse(0);
+    }
+
+    private static Model withAdapter(Model opened, Pretrained recipe, Seed seed, Storage storage) {
+        if (recipe.adapter() instanceof Lora lora) {
+            if (opened.spec().adapter() instanceof Lora) {
+                throw RunException.input(
+                        "Invalid models.%s.path: %s (must be a whole model to add an adapter to; waggle export makes one of an adapter)",
+                        opened.spec().name(), recipe.path());
+            }
+            return opened.withAdapter(lora, Storage.shown(storage.qualified(recipe.path())), seed);
+        }
+        if (recipe.adapter() instanceof Kept && !(opened.spec().adapter() instanceof Lora)) {
+            throw RunException.input(
+                    "Invalid models.%s.adapter: kept (must have an adapter in %s; lora adds one)",
+                    opened.spec().name(), recipe.path());
+        }
+        return opened;
+    }
+}

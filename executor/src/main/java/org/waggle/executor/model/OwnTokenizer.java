@@ -1,0 +1,162 @@
+package org.waggle.executor.model;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * The tokenizer of an adapter. It was trained with the one beside it, which is also what transformers opens by its
+ * name; what that lacks is its base's.
+ *
+ * @param folder of the adapter, for messages
+ * @param own small files beside the adapter, by name
+ * @param base small files of its base
+ */
+record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> base) {
+    private static final Set<String> OF_THE_WEIGHTS =
+            Set.of(ModelFolder.CONFIG, ModelFolder.GENERATION, AdapterConfig.FILE);
+    private static final String TEMPLATE = "chat_template";
+    private static final String END = "eos_token";
+    private static final String TEMPLATES = ".jinja";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** True if files are all that a tokenizer needs. */
+    static boolean isWhole(Map<String, String> files) {
+        return files.containsKey(Tokenizer.RULES_FILE) && files.containsKey(Tokenizer.CONFIG_FILE);
+    }
+
+    /** Files of a model with another tokenizer. */
+    static Map<String, String> replaced(Map<String, String> files, Map<String, String> tokenizer) {
+        Map<String, String> all = new TreeMap<>(tokenizer);
+        all.keySet().removeAll(OF_THE_WEIGHTS);
+        OF_THE_WEIGHTS.stream().filter(files::containsKey).forEach(name -> all.put(name, files.get(name)));
+        return all;
+    }
+
+    /** The small files of the adapted model. */
+    Map<String, String> files() {
+        Map<String, String> files = isWhole(own) ? replaced(base, own) : new TreeMap<>(base);
+        boolean hasTemplate = !template(own).isNull();
+        if (hasTemplate != isWhole(own)) {
+            putTemplate(files, hasTemplate ? own : base);
+        }
+        return files;
+    }
+
+    /** What a person should know: in what the adapter's tokenizer isn't that of its base. */
+    List<String> hints() {
+        List<String> others = new ArrayList<>();
+        if (isWhole(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
+            others.add("other tokens");
+        }
+        if (isWhole(own) && !special(own, END).equals(special(base, END))) {
+            others.add("another end of sequence");
+        }
+        if (!template(own).isNull() && !template(own).equals(template(base))) {
+            others.add("another chat template");
+        }
+        return others.isEmpty()
+                ? List.of()
+                : List.of("the adapter %s has %s than its base; what lies beside the adapter is used"
+                        .formatted(Storage.shown(folder), String.join(", ", others)));
+    }
+
+    /**
+     * This one, if the base has embeddings for its tokens. One that has only a padding too many, which many add and
+     * never give to the model, is left for the base's.
+     *
+     * @param vocabulary number of the base's embeddings
+     * @throws RunException if there is another token without
+     */
+    OwnTokenizer within(int vocabulary) {
+        if (!isWhole(own) || hasTheRulesOfItsBase()) {
+            return this;
+        }
+        Map<String, Integer> beyond = tokens(own);
+        Map<String, Integer> known = tokens(base);
+        beyond.entrySet()
+                .removeIf(token ->
+                        token.getValue() < vocabulary || token.getValue().equals(known.get(token.getKey())));
+        if (beyond.isEmpty()) {
+            return this;
+        }
+        Map<String, String> rest = new TreeMap<>(own);
+        rest.remove(Tokenizer.RULES_FILE);
+        beyond.remove(special(own, "pad_token"));
+        beyond.forEach((token, id) -> {
+            throw RunException.input(
+                    "Cannot read %s: token %d is '%s', and its base has embeddings of %d tokens (take the base with the new tokens that the adapter was trained on)",
+                    new Path(folder, Tokenizer.RULES_FILE), id, token, vocabulary);
+        });
+        return new OwnTokenizer(folder, rest, base);
+    }
+
+    private boolean hasTheRulesOfItsBase() {
+        return Objects.equals(own.get(Tokenizer.RULES_FILE), base.get(Tokenizer.RULES_FILE));
+    }
+
+    private static void putTemplate(Map<String, String> files, Map<String, String> from) {
+        files.keySet().removeIf(name -> name.endsWith(TEMPLATES));
+        from.forEach((name, text) -> {
+            if (name.endsWith(TEMPLATES)) {
+                files.put(name, text);
+            }
+        });
+        if (!inConfig(from).isNull() && tree(files, Tokenizer.CONFIG_FILE) instanceof ObjectNode config) {
+            files.put(
+                    Tokenizer.CONFIG_FILE, config.set(TEMPLATE, inConfig(from)).toString());
+        }
+    }
+
+    /** Null where there is none. */
+    private static JsonNode template(Map<String, String> files) {
+        String file = files.get(ChatTemplate.FILE);
+        return file == null ? inConfig(files) : new TextNode(file);
+    }
+
+    private static JsonNode inConfig(Map<String, String> files) {
+        JsonNode template = tree(files, Tokenizer.CONFIG_FILE).path(TEMPLATE);
+        return template.isMissingNode() ? NullNode.getInstance() : template;
+    }
+
+    private static String special(Map<String, String> files, String name) {
+        JsonNode token = tree(files, Tokenizer.CONFIG_FILE).path(name);
+        return token.path("content").asText(token.asText());
+    }
+
+    private static Map<String, Integer> tokens(Map<String, String> files) {
+        JsonNode rules = tree(files, Tokenizer.RULES_FILE);
+        Map<String, Integer> tokens = new HashMap<>();
+        rules.path("model")
+                .path("vocab")
+                .properties()
+                .forEach(token -> tokens.put(token.getKey(), token.getValue().asInt()));
+        rules.path("added_tokens")
+                .forEach(token -> tokens.put(
+                        token.path("content").asText(), token.path("id").asInt()));
+        return tokens;
+    }
+
+    private static JsonNode tree(Map<String, String> files, String name) {
+        try {
+            return JSON.readTree(files.getOrDefault(name, "{}"));
+        } catch (JsonProcessingException e) {
+            throw RunException.input("Cannot read %s: not JSON (%s)", name, e.getOriginalMessage());
+        }
+    }
+}

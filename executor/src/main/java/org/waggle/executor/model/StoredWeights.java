@@ -1,0 +1,91 @@
+package org.waggle.executor.model;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.TensorSpec;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * Weights in a model's or an adapter's folder; each shard reads its own values, widened to float32, through a buffer of
+ * 1 MiB.
+ *
+ * @param hadoop Hadoop's settings
+ * @param file the file, as {@link WeightFiles#open} finds it
+ * @param parameters what it holds, in the order of their flat vector
+ */
+public record StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters)
+        implements InitialWeights {
+    /** Copies the list. */
+    public StoredWeights {
+        parameters = List.copyOf(parameters);
+    }
+
+    /** Name of the file with what is trained of a model. */
+    public static String file(ModelSpec spec) {
+        return spec.adapter() instanceof Lora ? WeightFiles.ADAPTER : WeightFiles.MODEL;
+    }
+
+    /** The tensors of parameters as float32, in their order, so that shards can be written in turn. */
+    public static List<TensorSpec> tensors(List<Parameter> parameters) {
+        return parameters.stream()
+                .map(parameter -> new TensorSpec(
+                        parameter.name(),
+                        Dtype.F32,
+                        parameter.shape().stream().mapToLong(Integer::longValue).toArray()))
+                .toList();
+    }
+
+    /** What is trained of a model, in its folder: its own file, and that of its critic. */
+    public static InitialWeights of(SerializableStorage hadoop, Path folder, ModelSpec spec) {
+        StoredWeights model = new StoredWeights(hadoop, new Path(folder, file(spec)).toString(), spec.published());
+        return spec.critic().isEmpty() ? model : model.with(critic(hadoop, folder, spec));
+    }
+
+    /** The critic of a model, in its folder. */
+    public static StoredWeights critic(SerializableStorage hadoop, Path folder, ModelSpec spec) {
+        return new StoredWeights(hadoop, new Path(folder, WeightFiles.CRITIC).toString(), spec.critic());
+    }
+
+    /** These and others of the same flat vector. */
+    public InitialWeights with(StoredWeights others) {
+        return (from, length) -> {
+            float[] values = read(from, length);
+            others.fill(from, values);
+            return values;
+        };
+    }
+
+    @Override
+    public float[] read(long from, int length) {
+        float[] values = new float[length];
+        fill(from, values);
+        return values;
+    }
+
+    private void fill(long from, float[] values) {
+        int length = values.length;
+        if (parameters.stream().noneMatch(parameter -> overlaps(parameter, from, length))) {
+            return;
+        }
+        try (WeightFiles files = WeightFiles.open(hadoop.open(), new Path(file))) {
+            for (Parameter parameter : parameters) {
+                long begin = Math.max(from, parameter.offset());
+                long end = Math.min(from + length, parameter.offset() + parameter.size());
+                if (begin < end) {
+                    long first = begin - parameter.offset();
+                    files.read(parameter.name(), first, values, (int) (begin - from), (int) (end - from));
+                }
+            }
+        }
+    }
+
+    private static boolean overlaps(Parameter parameter, long from, int length) {
+        return parameter.offset() < from + length && from < parameter.offset() + parameter.size();
+    }
+}

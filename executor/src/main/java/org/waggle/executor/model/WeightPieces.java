@@ -1,0 +1,43 @@
+package org.waggle.executor.model;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.stream.IntStream;
+import org.waggle.common.data.BFloat16;
+import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.policy.InitialWeights;
+
+/**
+ * All values of a flat vector, read in pieces, as a policy opens from them.
+ *
+ * @param weights where they come from
+ * @param size number of values
+ * @param precision type that they are handed over in
+ */
+public record WeightPieces(InitialWeights weights, long size, Precision precision) implements WeightSource {
+    private static final int PIECE = 1 << 22;
+    private static final int SLICE = 1 << 17;
+
+    @Override
+    public void copyTo(Sink sink) {
+        for (long from = 0; from < size; from += PIECE) {
+            float[] values = weights.read(from, (int) Math.min(PIECE, size - from));
+            long offset = from;
+            IntStream.range(0, (values.length + SLICE - 1) / SLICE)
+                    .parallel()
+                    .map(slice -> slice * SLICE)
+                    .forEach(first -> sink.fill(offset + first, slice(values, first)));
+        }
+    }
+
+    private ByteBuffer slice(float[] values, int first) {
+        int count = Math.min(SLICE, values.length - first);
+        ByteBuffer bytes = ByteBuffer.allocate(count * precision.bytes()).order(ByteOrder.LITTLE_ENDIAN);
+        switch (precision) {
+            case FLOAT32 -> bytes.asFloatBuffer().put(values, first, count);
+            case BFLOAT16 -> bytes.asShortBuffer().put(BFloat16.round(values, first, count));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,161 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.LabelledReply;
+import org.waggle.common.data.Preference;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.task.DerivedTask;
+
+/**
+ * What a judge in words is asked about replies whose verdict is known: for training it, or for letting a policy judge
+ * too. The text is the one that the reward {@code judge} writes, the answer is the verdict alone.
+ *
+ * <p>Some questions show only how a reply begins, and the answer is that it is wrong: a judge that has never seen
+ * replies without content says yes to them. Paper: One Token to Fool LLM-as-a-Judge (arXiv:2507.08794), whose Master-RM
+ * learns from 20,000 such beginnings beside 160,000 whole replies.
+ *
+ * <p>A judge that writes criteria first learns that too: half of its questions ask for those that the problem has in
+ * its column {@code criteria}, the others show them with the replies. Paper: OpenRubrics (arXiv:2510.07743), which
+ * trains a model for either.
+ */
+@Doc(
+        "What a judge in words is asked about another task's replies, with the right verdict as the answer: for training it.")
+public record Judgements(
+        @Doc("The reward that asks, of the type judge: what it says and what verdicts are is taken from it.")
+        Reward judge,
+
+        @Doc("The other task, whose replies are labelled; with compares whose pairs have a better one.")
+        Task task,
+
+        @Default("0.1")
+        @Doc(
+                "Share of questions that show only the first sentence of a reply, which is wrong then, in [0, 1]; none to a judge of steps.")
+        double beginnings)
+        implements DerivedTask {
+    private static final String CRITERIA = "criteria";
+    private static final Pattern SENTENCE = Pattern.compile("[.](?=\\s)|。(?!$)|(?=\\n)");
+
+    /** Checks the judge and the share. */
+    public Judgements {
+        Check.that(
+                judge instanceof JudgeReward,
+                "judge",
+                judge.getClass().getSimpleName(),
+                "must be a reward of the type judge");
+        Check.that(beginnings >= 0 && beginnings <= 1, "beginnings", beginnings, "must be in [0, 1]");
+    }
+
+    private JudgeReward asked() {
+        return (JudgeReward) judge;
+    }
+
+    @Override
+    public DerivedTask over(Task other) {
+        return new Judgements(judge, other, beginnings);
+    }
+
+    @Override
+    public long size(Split split) {
+        return task.size(split);
+    }
+
+    @Override
+    public TrainingSignal signal() {
+        return asked().compares() ? TrainingSignal.PREFERENCES : TrainingSignal.LABELS;
+    }
+
+    @Override
+    public Set<String> columns() {
+        return asked().criteria() ? Set.of(CRITERIA) : Set.of();
+    }
+
+    @Override
+    public boolean hasDemonstrations() {
+        return signal().isIn(task);
+    }
+
+    @Override
+    public Problem problem(Seed seed, Split split, long index) {
+        Problem problem = task.problem(seed, split, index);
+        Seed own = (split == Split.TRAIN ? seed : new Seed(0).at("held-out"))
+                .at("judgement")
+                .at(index);
+        if (asked().criteria() && own.at(CRITERIA).uniform() < 0.5) {
+            return new Problem(problem.id(), asked().text().forCriteria(problem), criteria(problem), Map.of());
+        }
+        return asked().compares()
+                ? compared(problem, task.preference(problem, own.at("pair")), own)
+                : judged(problem, task.labelledReply(problem, own.at("reply")), own);
+    }
+
+    /** The whole reply, or, for a judge of steps, the reply up to one of them. */
+    private Problem judged(Problem problem, LabelledReply reply, Seed seed) {
+        if (asked().separator().isEmpty() && seed.at("beginning").uniform() < beginnings) {
+            return asked(problem, List.of(beginning(reply.text())), 0);
+        }
+        List<String> steps = new Steps(asked().separator()).beginnings(reply.text());
+        if (steps.size() == reply.labels().length) {
+            int step = (int) seed.at("step").below(steps.size());
+            return asked(problem, List.of(steps.get(step)), reply.labels()[step]);
+        }
+        return asked(
+                problem,
+                List.of(reply.text()),
+                DoubleStream.of(reply.labels()).min().orElseThrow());
+    }
+
+    private Problem compared(Problem problem, Preference pair, Seed seed) {
+        return seed.at("order").uniform() < 0.5
+                ? asked(problem, List.of(pair.chosen(), pair.rejected()), 1, 0)
+                : asked(problem, List.of(pair.rejected(), pair.chosen()), 0, 1);
+    }
+
+    /** The question about replies, whose scores are known. */
+    private Problem asked(Problem problem, List<String> replies, double... scores) {
+        VerdictLine line = new VerdictLine(asked().verdict(), replies.size());
+        List<String> verdicts = new ArrayList<>();
+        for (double score : scores) {
+            verdicts.add(asked().verdict().verdict(score));
+        }
+        return new Problem(
+                problem.id(),
+                asked().text().of(problem, replies, asked().criteria() ? criteria(problem) : "", line),
+                String.join(", ", verdicts),
+                Map.of());
+    }
+
+    private static String criteria(Problem problem) {
+        String criteria = problem.extra().getOrDefault(CRITERIA, "");
+        if (criteria.isBlank()) {
+            throw RunException.input(
+                    "Missing value: criteria of problem %s (a judge with criteria: true learns to write them; task.columns names the column)",
+                    problem.id());
+        }
+        return criteria;
+    }
+
+    /** The first of several sentences; half of a single one. */
+    static String beginning(String reply) {
+        String text = reply.strip();
+        Matcher end = SENTENCE.matcher(text);
+        return end.find()
+                ? text.substring(0, end.end())
+                : text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, text.length()) / 2));
+    }
+}

@@ -1,0 +1,58 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.StopReason;
+import org.waggle.common.spi.Sampler;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.CollectedRollout;
+
+/**
+ * A model that is open in this process. All questions are decoded together, with continuous batching.
+ *
+ * @param model which one
+ */
+record LocalGenerator(JudgeModel model) implements TextGenerator {
+    private static final int SLOTS = 32;
+
+    @Override
+    public List<List<Reply>> replies(List<Question> questions, SamplingSettings settings) {
+        return OpenJudges.use(model, judge -> replies(judge.policy(), questions, settings));
+    }
+
+    private static List<List<Reply>> replies(OpenPolicy policy, List<Question> questions, SamplingSettings settings) {
+        List<List<Reply>> replies = new ArrayList<>();
+        List<Sampler.Request> requests = new ArrayList<>();
+        List<Integer> places = new ArrayList<>();
+        int positions = policy.spec().shape().maxPositions();
+        for (Question question : questions) {
+            Problem problem = new Problem("question", question.text(), "", Map.of());
+            int[] tokens = policy.prompts().tokens(problem);
+            if (tokens.length + settings.maxTokens() > positions) {
+                String flaw =
+                        "Cannot ask the judge: %d tokens of question and %d of reply (must be at most %d, its positions; sampling.max-tokens is the reply's)"
+                                .formatted(tokens.length, settings.maxTokens(), positions);
+                replies.add(Collections.nCopies(question.replies(), new Reply("", flaw)));
+                continue;
+            }
+            places.add(replies.size());
+            replies.add(List.of());
+            requests.add(new Sampler.Request(problem, tokens, 0, question.replies(), question.seed(), 0));
+        }
+        List<List<Completion>> completions = CollectedRollout.of(policy, requests, settings, SLOTS, session -> session);
+        for (int i = 0; i < completions.size(); i++) {
+            replies.set(
+                    places.get(i),
+                    completions.get(i).stream()
+                            .map(completion -> Reply.of(
+                                    completion.text(), completion.stop() == StopReason.LENGTH, settings.maxTokens()))
+                            .toList());
+        }
+        return replies;
+    }
+}

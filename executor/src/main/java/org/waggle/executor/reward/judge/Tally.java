@@ -1,0 +1,75 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.data.Remark;
+import org.waggle.common.data.Scores;
+
+/** Counts a judge's votes: the score of a completion is the mean of the votes that can be read. */
+final class Tally {
+    /** Characters of a judge's words that the table of samples keeps of each completion, about. */
+    private static final int KEPT = 8000;
+
+    private final int votes;
+    private final double[] sums;
+    private final int[] read;
+    private final String[] objections;
+    private final List<List<String>> words = new ArrayList<>();
+
+    Tally(int completions, int votes) {
+        this.votes = votes;
+        sums = new double[completions];
+        read = new int[completions];
+        objections = new String[completions];
+        for (int place = 0; place < completions; place++) {
+            objections[place] = "";
+            words.add(new ArrayList<>());
+        }
+    }
+
+    /** Counts a reply for the completions that were shown, which puts them back in their own order. */
+    void add(Ballot ballot, Reply reply, VerdictLine line) {
+        Optional<double[]> scores = line.scores(reply);
+        for (int shown = 0; shown < ballot.places().size(); shown++) {
+            int place = ballot.places().get(shown);
+            if (scores.isPresent()) {
+                sums[place] += scores.get()[shown];
+                read[place]++;
+            } else if (objections[place].isEmpty()) {
+                objections[place] = line.objection(reply);
+            }
+            String as = ballot.places().size() == 1 ? "" : "(This is reply %d.) ".formatted(shown + 1);
+            words.get(place).add(as + kept(reply.text()));
+        }
+    }
+
+    /** The end of a long text, as the verdict is there. */
+    private String kept(String text) {
+        int most = KEPT / votes;
+        if (text.length() <= most) {
+            return text;
+        }
+        int from = text.length() - most;
+        return "…" + text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from);
+    }
+
+    /**
+     * The scores, with the judge's words; where no vote can be read there is none.
+     *
+     * @param criteria what the judge went by, in its words; empty for nothing
+     */
+    Scores scores(String criteria) {
+        double[] scores = new double[sums.length];
+        List<Remark> remarks = new ArrayList<>();
+        for (int place = 0; place < scores.length; place++) {
+            scores[place] = read[place] == 0 ? Double.NaN : sums[place] / read[place];
+            List<String> said = new ArrayList<>(words.get(place));
+            if (!criteria.isEmpty()) {
+                said.add(0, "Criteria:\n" + kept(criteria));
+            }
+            remarks.add(new Remark(String.join("\n\n---\n\n", said), read[place] == 0 ? objections[place] : ""));
+        }
+        return new Scores(scores, new double[scores.length][0], remarks);
+    }
+}

@@ -1,0 +1,88 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.Locale;
+import java.util.OptionalDouble;
+import java.util.regex.Pattern;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.Component;
+
+/** What a judge says in the end, and which score that is. */
+public sealed interface VerdictForm extends Component {
+    /** What is wanted, as the judge is told. */
+    String wanted();
+
+    /** The score of a verdict, in [0, 1]; none for anything else. */
+    OptionalDouble score(String verdict);
+
+    /** The verdict whose score is nearest to one in [0, 1]. */
+    String verdict(double score);
+
+    /** Right or wrong. */
+    @Doc("yes scores 1, no scores 0.")
+    record YesNo() implements VerdictForm {
+        @Override
+        public String wanted() {
+            return "yes or no";
+        }
+
+        @Override
+        public OptionalDouble score(String verdict) {
+            return switch (verdict.toLowerCase(Locale.ROOT)) {
+                case "yes" -> OptionalDouble.of(1);
+                case "no" -> OptionalDouble.of(0);
+                default -> OptionalDouble.empty();
+            };
+        }
+
+        @Override
+        public String verdict(double score) {
+            return score < 0.5 ? "no" : "yes";
+        }
+    }
+
+    /**
+     * A whole number g in a range, which scores {@code (g - from) / (to - from)}.
+     *
+     * @param from the worst
+     * @param to the best
+     */
+    @Doc("A whole number; the worst grade scores 0, the best 1, and others lie evenly between them.")
+    record Grade(
+            @Default("1") @Doc("The worst grade, at least 0.")
+            int from,
+
+            @Default("10") @Doc("The best grade, above the worst and at most 1000.")
+            int to)
+            implements VerdictForm {
+        private static final Pattern NUMBER = Pattern.compile("[0-9]{1,4}");
+
+        /** Checks the range. */
+        public Grade {
+            Check.that(from >= 0, "from", from, "must be >= 0");
+            Check.that(to > from && to <= 1000, "to", to, "must be above from " + from + " and at most 1000");
+        }
+
+        @Override
+        public String wanted() {
+            return "a whole number from %d (worst) to %d (best)".formatted(from, to);
+        }
+
+        @Override
+        public OptionalDouble score(String verdict) {
+            if (!NUMBER.matcher(verdict).matches()) {
+                return OptionalDouble.empty();
+            }
+            int grade = Integer.parseInt(verdict);
+            return grade < from || grade > to
+                    ? OptionalDouble.empty()
+                    : OptionalDouble.of((grade - from) / (double) (to - from));
+        }
+
+        @Override
+        public String verdict(double score) {
+            return Long.toString(from + Math.round(score * (to - from)));
+        }
+    }
+}

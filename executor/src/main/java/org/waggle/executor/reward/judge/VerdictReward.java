@@ -1,0 +1,53 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.Optional;
+import java.util.Set;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.CompletionReward;
+
+/**
+ * Whether a judge in words is right: its last line has the verdict that is the problem's answer. Of several replies
+ * each that is better must have a higher verdict than each that is worse; how much higher is the judge's own affair.
+ *
+ * <p>Paper: the accuracy reward of DeepSeek-GRM (arXiv:2504.02495), with 0 in place of -1, which group-relative
+ * advantages don't tell apart.
+ */
+@Doc("1 if a completion ends with the right verdict, for training a judge on the task judgements; else 0.")
+public record VerdictReward(
+        @Default("yes-no") @Doc("What a verdict is, as the judge has it.")
+        VerdictForm form) implements CompletionReward {
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of("answer");
+    }
+
+    @Override
+    public double score(Problem problem, Completion completion) {
+        String answer = problem.answerFor("verdict");
+        VerdictLine line = new VerdictLine(form, answer.split(",", -1).length);
+        double[] right = line.scores(new Reply(answer, ""))
+                .orElseThrow(() -> RunException.input(
+                        "Invalid answer: %s of problem %s (must be a verdict: %s)",
+                        answer, problem.id(), form.wanted()));
+        Optional<double[]> said = line.scores(new Reply(completion.text(), ""));
+        return said.isPresent() && agree(right, said.get()) ? 1 : 0;
+    }
+
+    private static boolean agree(double[] right, double[] said) {
+        if (right.length == 1) {
+            return right[0] == said[0];
+        }
+        for (int better = 0; better < right.length; better++) {
+            for (int worse = 0; worse < right.length; worse++) {
+                if (right[better] > right[worse] && said[better] <= said[worse]) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+}

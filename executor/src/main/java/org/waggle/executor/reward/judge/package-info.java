@@ -1,0 +1,3 @@
+/** Models that judge. */
+@org.jspecify.annotations.NullMarked
+package org.waggle.executor.reward.judge;
