@@ -27,7 +27,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.Needs;
+import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.task.Addition;
 import org.waggle.executor.task.DataFormat;

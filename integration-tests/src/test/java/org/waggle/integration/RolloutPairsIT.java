@@ -22,7 +22,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.Needs;
+import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.task.HeldOut;

@@ -8,8 +8,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Arrivals;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.incremental.Arrivals;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 

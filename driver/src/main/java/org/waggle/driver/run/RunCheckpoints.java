@@ -17,7 +17,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Watermark;
+import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.CheckpointStage;

@@ -10,7 +10,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Watermark;
+import org.waggle.driver.dataset.incremental.Watermark;
 
 /**
  * What the runs of a series say of themselves.

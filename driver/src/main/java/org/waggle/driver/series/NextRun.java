@@ -9,8 +9,8 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
-import org.waggle.driver.dataset.Arrivals;
-import org.waggle.driver.dataset.Watermark;
+import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.executor.task.Table;
 

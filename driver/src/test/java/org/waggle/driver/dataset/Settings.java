@@ -7,14 +7,14 @@ import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Unfit;
 
 /** Datasets as tests want them. */
-final class Settings {
+public final class Settings {
     private Settings() {}
 
-    static Dataset of(Map<String, String> columns) {
+    public static Dataset of(Map<String, String> columns) {
         return of(columns, Map.of());
     }
 
-    static Dataset of(Map<String, String> columns, Map<String, String> extract) {
+    public static Dataset of(Map<String, String> columns, Map<String, String> extract) {
         return new Dataset(
                 "data.jsonl",
                 DataFormat.JSONL,

@@ -1,0 +1,73 @@
+package org.waggle.driver.dataset.decontamination;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.function.FlatMapFunction;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Messages;
+import org.waggle.driver.dataset.validation.Examined;
+import org.waggle.executor.task.RowTask;
+
+/** The n-grams of {@link Examined} rows. */
+final class RowGrams {
+    /** Hash of an n-gram. */
+    static final String GRAM = "gram";
+
+    /** Number of its first token in a question. */
+    static final String PLACE = "place";
+
+    /** Which question it is in. */
+    static final String ASKED = "asked";
+
+    /** Which problem it is in: a hash of what the row says. */
+    static final String PROBLEM = "problem";
+
+    private RowGrams() {}
+
+    /** Of what is asked; of a conversation that is what the user said last. */
+    record OfQuestion(NGrams grams) implements FlatMapFunction<Row, Row> {
+        static final StructType SCHEMA = new StructType()
+                .add(ASKED, DataTypes.BinaryType)
+                .add(GRAM, DataTypes.LongType)
+                .add(PLACE, DataTypes.IntegerType);
+
+        @Override
+        public Iterator<Row> call(Row row) {
+            List<Long> found = grams.ofQuestion(Examined.problem(row).prompt());
+            return IntStream.range(0, found.size())
+                    .mapToObj(place -> RowFactory.create(row.getAs(Examined.QUESTION), found.get(place), place))
+                    .iterator();
+        }
+    }
+
+    /** Of all that is learned from: the question, what was said before it, and the replies. */
+    record OfProblem(NGrams grams) implements FlatMapFunction<Row, Row> {
+        static final StructType SCHEMA =
+                new StructType().add(PROBLEM, DataTypes.LongType).add(GRAM, DataTypes.LongType);
+
+        private static final List<String> REPLIES = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
+
+        @Override
+        public Iterator<Row> call(Row row) {
+            Problem problem = Examined.problem(row);
+            Stream<String> others = Stream.of(
+                            Messages.contents(problem.chat()).stream(),
+                            Stream.of(problem.answer()),
+                            REPLIES.stream().map(problem.extra()::get).filter(Objects::nonNull))
+                    .flatMap(texts -> texts);
+            long name = row.getAs(PROBLEM);
+            return Stream.concat(
+                            grams.ofQuestion(problem.prompt()).stream(),
+                            others.flatMap(text -> grams.of(text).stream()))
+                    .map(gram -> RowFactory.create(name, gram))
+                    .iterator();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package org.waggle.driver.dataset.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes values out of rows, or says what is wrong with them. */
+public final class Values {
+    private Values() {}
+
+    /** A value that is there and isn't null. */
+    public static JsonNode present(JsonNode row, String column) throws BadRow {
+        JsonNode value = ColumnPath.value(row, column);
+        if (value.isMissingNode()) {
+            throw ColumnPath.missing(row, column);
+        }
+        if (value.isNull()) {
+            throw new BadRow("column '%s' is null", column);
+        }
+        return value;
+    }
+
+    /** The value, if it is there and isn't null. */
+    public static Optional<JsonNode> optional(JsonNode row, String column) throws BadRow {
+        JsonNode value = ColumnPath.value(row, column);
+        return value.isMissingNode() || value.isNull() ? Optional.empty() : Optional.of(value);
+    }
+
+    /** Text that isn't blank. */
+    public static String text(JsonNode row, String column) throws BadRow {
+        JsonNode value = present(row, column);
+        if (!value.isTextual()) {
+            throw new BadRow("column '%s' is %s (must be text)", column, kind(value));
+        }
+        if (value.textValue().isBlank()) {
+            throw new BadRow("column '%s' is empty", column);
+        }
+        return value.textValue();
+    }
+
+    /** A value that is there, as {@link #shown}. */
+    public static String any(JsonNode row, String column) throws BadRow {
+        return shown(present(row, column));
+    }
+
+    /** Text, a number or a truth, as text; what is nested as JSON. */
+    public static String shown(JsonNode value) {
+        return value.isValueNode() ? value.asText() : value.toString();
+    }
+
+    /** Returns the keys of an object, in order. */
+    public static List<String> names(JsonNode row) {
+        List<String> names = new ArrayList<>();
+        row.fieldNames().forEachRemaining(names::add);
+        return names;
+    }
+
+    /** Describes the type of a value for a message, such as "a list". */
+    public static String kind(JsonNode value) {
+        return switch (value.getNodeType()) {
+            case ARRAY -> "a list";
+            case OBJECT -> "an object";
+            case STRING -> "text";
+            case NUMBER -> "a number";
+            case BOOLEAN -> "a truth value";
+            case NULL -> "null";
+            default -> "nothing";
+        };
+    }
+}

@@ -1,0 +1,39 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.waggle.driver.dataset.validation.Fate;
+
+/** What became of a dataset's rows, for a person. */
+public final class DataCounts {
+    private DataCounts() {}
+
+    /**
+     * Such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as invalid (1: column 'a' is null, as in x line 3)}.
+     */
+    public static String of(SnapshotManifest manifest) {
+        String reasons = manifest.dropped().stream().map(DataCounts::shown).collect(Collectors.joining("; "));
+        // Dropped as invalid is the last thing that is counted.
+        return of(manifest.counts()) + (reasons.isEmpty() ? "" : " (" + reasons + ")");
+    }
+
+    private static String shown(SnapshotManifest.Dropped dropped) {
+        return "%,d: %s".formatted(dropped.rows(), dropped.reason())
+                + (dropped.example().isEmpty() ? "" : ", as in " + dropped.example());
+    }
+
+    /** Such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as duplicates}. */
+    public static String of(Map<Fate, Long> counts) {
+        long rows = counts.values().stream().mapToLong(Long::longValue).sum();
+        List<String> parts = new ArrayList<>();
+        for (Fate fate : Fate.values()) {
+            long count = counts.getOrDefault(fate, 0L);
+            if (count > 0 || fate.isKept()) {
+                parts.add("%,d %s".formatted(count, fate.text()));
+            }
+        }
+        return "%,d rows: %s".formatted(rows, String.join(", ", parts));
+    }
+}

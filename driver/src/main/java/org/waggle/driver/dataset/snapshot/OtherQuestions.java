@@ -1,0 +1,63 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.DataLook;
+import org.waggle.driver.dataset.source.Origin;
+import org.waggle.driver.dataset.validation.Examined;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Questions that a snapshot must not give away and that aren't among its own rows.
+ *
+ * @param snapshot which is made
+ */
+record OtherQuestions(Snapshot snapshot) {
+    private static final Seed ANY = new Seed(0);
+
+    /**
+     * Those of the run's evaluators, where a phase has rows of its own, and those of benchmarks.
+     *
+     * @param benchmarks files with further questions; empty for none
+     */
+    Dataset<Row> rows(String benchmarks) {
+        Task measured = snapshot.needs().measured();
+        Dataset<Row> rows = measured == null || DerivedTask.source(measured) instanceof RowTask
+                ? snapshot.session().createDataset(List.of(), Encoders.row(Examined.SCHEMA))
+                : heldOut(measured);
+        return benchmarks.isBlank() ? rows : rows.union(files(benchmarks));
+    }
+
+    private Dataset<Row> heldOut(Task task) {
+        MapFunction<Long, Row> question = index -> Examined.problem(task.problem(ANY, Split.HELD_OUT, index), true, 1);
+        return snapshot.session().range(task.size(Split.HELD_OUT)).map(question, Encoders.row(Examined.SCHEMA));
+    }
+
+    private Dataset<Row> files(String path) {
+        DataLook look = new DataLook(snapshot.storage(), path);
+        DataFormat format = look.format();
+        RowTask settings = new org.waggle.executor.task.Dataset(
+                path,
+                format,
+                look.columns(format),
+                Map.of(),
+                new HeldOut.Share(0),
+                Integer.MAX_VALUE,
+                snapshot.settings().tooLong(),
+                snapshot.settings().invalid());
+        Snapshot questions = new Snapshot(snapshot.spark(), settings, null, Needs.NONE);
+        return questions.examined(new Origin.Files(new DataFiles(snapshot.storage(), format).of(path)), true, 1);
+    }
+}

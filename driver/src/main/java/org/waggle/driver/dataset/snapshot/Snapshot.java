@@ -1,0 +1,215 @@
+package org.waggle.driver.dataset.snapshot;
+
+import static org.apache.spark.sql.functions.col;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.storage.StorageLevel;
+import org.apache.spark.util.SerializableConfiguration;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Split;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.decontamination.Contamination;
+import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
+import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
+import org.waggle.driver.dataset.source.Origin;
+import org.waggle.driver.dataset.source.Origins;
+import org.waggle.driver.dataset.source.ReadFailure;
+import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.Examined;
+import org.waggle.driver.dataset.validation.Examiner;
+import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.MisspeltColumns;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.spark.Message;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.Decontamination;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Reads a dataset's files and writes what becomes of them: problems in the order of their question's hash, a file for
+ * each bucket and split. One shuffle; the driver sees counts and the names of files.
+ *
+ * @param spark the session
+ * @param settings what the recipe says
+ * @param model whose tokens are counted; null: none are, and no problem is too long
+ * @param needs what the recipe can't do without
+ */
+public record Snapshot(
+        JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs) {
+    private static final long BUCKET_BYTES = 128L << 20;
+
+    /** Writes the snapshot of all files into a folder, and its manifest last. */
+    public SnapshotManifest write(Path folder) {
+        Storage storage = storage();
+        Origin all = origins().all(settings);
+        return checked(write(storage, folder, all, List.of()), all);
+    }
+
+    /** Refuses names of columns that no row has. */
+    private SnapshotManifest checked(SnapshotManifest manifest, Origin origin) {
+        long problems = manifest.parts().stream().mapToLong(Part::rows).sum();
+        List<String> empty = manifest.absent().entrySet().stream()
+                .filter(column -> column.getValue() == problems)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!empty.isEmpty()) {
+            new MisspeltColumns(Source.open(session(), settings, origin), settings).refuse(empty);
+        }
+        return manifest;
+    }
+
+    /** Writes the snapshot of what has come into a folder, and its manifest last. */
+    public SnapshotManifest write(Path folder, Arrivals arrivals) {
+        Storage storage = storage();
+        // Further files of held-out problems are read whole each time.
+        List<String> before = settings.heldOut() instanceof HeldOut.Share
+                ? arrivals.heldOutBefore()
+                        .map(data -> HeldOutBefore.files(storage, data))
+                        .orElse(List.of())
+                : List.of();
+        storage.delete(folder);
+        storage.makeFolder(folder);
+        arrivals.watermark().write(storage, folder);
+        SnapshotManifest manifest = write(storage, folder, arrivals.rows(), before);
+        // What has come since may lack a column that earlier files have.
+        return arrivals.heldOutBefore().isEmpty() ? checked(manifest, arrivals.rows()) : manifest;
+    }
+
+    private SnapshotManifest write(Storage storage, Path folder, Origin trained, List<String> before) {
+        Optional<Origin> heldOut = origins().heldOut(settings);
+        List<Origin> all = Stream.concat(Stream.of(trained), heldOut.stream()).toList();
+        storage.makeFolder(folder);
+        SnapshotManifest manifest = manifest(told(trained, heldOut, before, buckets(all), folder), all);
+        manifest.write(storage, folder);
+        return manifest;
+    }
+
+    private List<Row> told(Origin trained, Optional<Origin> heldOut, List<String> before, int buckets, Path folder) {
+        try {
+            org.apache.spark.sql.Dataset<Row> rows = examined(trained, false, buckets);
+            if (heldOut.isPresent()) {
+                rows = rows.union(examined(heldOut.get(), true, buckets));
+            }
+            rows = before.isEmpty() ? rows : rows.union(HeldOutBefore.rows(session(), before, buckets));
+            return settings.decontaminate() instanceof Decontamination.NGrams grams
+                    ? decontaminated(rows, grams, buckets, folder)
+                    : written(rows, buckets, folder);
+        } catch (Exception e) {
+            throw ReadFailure.of(settings.path(), e);
+        }
+    }
+
+    private List<Row> decontaminated(
+            org.apache.spark.sql.Dataset<Row> rows, Decontamination.NGrams grams, int buckets, Path folder) {
+        // They are looked at three times, and their tokens were counted.
+        org.apache.spark.sql.Dataset<Row> kept = rows.persist(StorageLevel.DISK_ONLY());
+        try {
+            org.apache.spark.sql.Dataset<Row> heldOut =
+                    kept.where(col(Examined.HELD_OUT)).union(new OtherQuestions(this).rows(grams.benchmarks()));
+            return written(new Contamination(grams).marked(kept, heldOut), buckets, folder);
+        } finally {
+            kept.unpersist();
+        }
+    }
+
+    Storage storage() {
+        return new Storage(spark.hadoopConfiguration());
+    }
+
+    private Origins origins() {
+        return new Origins(session(), storage());
+    }
+
+    org.apache.spark.sql.Dataset<Row> examined(Origin origin, boolean heldOut, int buckets) {
+        Source source = Source.open(session(), settings, origin);
+        Examiner examiner = new Examiner(
+                settings,
+                source.decoder(),
+                model == null ? null : spark.broadcast(new Message<>(model)),
+                hadoop(),
+                needs,
+                heldOut,
+                buckets);
+        return source.rows().mapPartitions(examiner, Encoders.row(Examined.SCHEMA));
+    }
+
+    private List<Row> written(org.apache.spark.sql.Dataset<Row> rows, int buckets, Path folder) {
+        spark.sc().setJobDescription("data");
+        return rows.repartitionById(buckets, col(Examined.BUCKET))
+                .sortWithinPartitions(
+                        col(Examined.QUESTION), col(Examined.HELD_OUT).desc(), col(Examined.CONTENT))
+                .mapPartitions(new BucketWriter(hadoop(), folder.toString()), Encoders.row(BucketFiles.TOLD))
+                .collectAsList();
+    }
+
+    private SnapshotManifest manifest(List<Row> told, List<Origin> sources) {
+        SortedMap<Fate, Long> counts = new TreeMap<>();
+        List<Part> parts = new ArrayList<>();
+        SortedMap<String, Long> absent = new TreeMap<>();
+        for (Row row : told) {
+            if (!row.getAs(BucketFiles.COLUMN).equals("")) {
+                absent.merge(row.getAs(BucketFiles.COLUMN), row.getAs(BucketFiles.ROWS), Long::sum);
+                continue;
+            }
+            Fate fate = Fate.valueOf(row.getAs(BucketFiles.FATE));
+            long rows = row.getAs(BucketFiles.ROWS);
+            counts.merge(fate, rows, Long::sum);
+            if (fate.isKept()) {
+                Split split = fate == Fate.TRAIN ? Split.TRAIN : Split.HELD_OUT;
+                parts.add(new Part(row.getAs(BucketFiles.FILE), split, rows, row.getAs(BucketFiles.BYTES)));
+            }
+        }
+        parts.sort(Comparator.comparing(Part::file));
+        return new SnapshotManifest(
+                SnapshotManifest.VERSION,
+                // Which older runs have without this key.
+                settings.toString().replace(", decontaminate=None[]", ""),
+                counts,
+                parts,
+                sources.stream().flatMap(source -> source.files().stream()).toList(),
+                dropped(told),
+                absent);
+    }
+
+    private List<Dropped> dropped(List<Row> told) {
+        RowPlace places = new RowPlace(storage());
+        return told.stream()
+                .filter(row -> !row.getAs(BucketFiles.REASON).equals(""))
+                .map(row -> {
+                    Row example = row.getAs(BucketFiles.EXAMPLE);
+                    return new Dropped(
+                            row.getAs(BucketFiles.REASON),
+                            row.getAs(BucketFiles.ROWS),
+                            example == null ? "" : places.ofKept(example));
+                })
+                .toList();
+    }
+
+    private static int buckets(List<Origin> origins) {
+        long bytes = origins.stream().mapToLong(Origin::bytes).sum();
+        return (int) (bytes / BUCKET_BYTES) + 1;
+    }
+
+    private SerializableConfiguration hadoop() {
+        return new SerializableConfiguration(spark.hadoopConfiguration());
+    }
+
+    SparkSession session() {
+        return SparkSession.builder().getOrCreate();
+    }
+}

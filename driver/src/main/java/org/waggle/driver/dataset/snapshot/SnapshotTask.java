@@ -1,0 +1,103 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.util.SerializableConfiguration;
+import org.waggle.common.data.LabelledReply;
+import org.waggle.common.data.Preference;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
+import org.waggle.executor.task.Epochs;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * A dataset whose files have been read: problems come from the snapshot, wherever they are asked for.
+ *
+ * @param settings what the recipe says
+ * @param hadoop Hadoop's settings
+ * @param folder the snapshot
+ * @param parts its files
+ * @param absent names of the columns that some of its problems have no value in
+ */
+public record SnapshotTask(
+        RowTask settings, SerializableConfiguration hadoop, String folder, List<Part> parts, Set<String> absent)
+        implements Task {
+    /** Copies the set. */
+    public SnapshotTask {
+        absent = Set.copyOf(absent);
+    }
+
+    @Override
+    public long size(Split split) {
+        return of(split).stream().mapToLong(Part::rows).sum();
+    }
+
+    @Override
+    public Problem problem(Seed seed, Split split, long index) {
+        long left = split == Split.TRAIN ? new Epochs(size(split), seed.at("dataset")).place(index) : index;
+        for (Part part : of(split)) {
+            if (left < part.rows()) {
+                return read(part, left);
+            }
+            left -= part.rows();
+        }
+        throw new IllegalArgumentException("Invalid problem index: %d (must be < %d)".formatted(index, size(split)));
+    }
+
+    private Problem read(Part part, long row) {
+        Path file = new Path(folder, part.file());
+        return ProblemCache.shared()
+                .problem(file.toString(), row, () -> ProblemReader.open(new Storage(hadoop.value()), file));
+    }
+
+    private List<Part> of(Split split) {
+        return parts.stream().filter(part -> part.split() == split).toList();
+    }
+
+    @Override
+    public Set<String> optionalColumns() {
+        Set<String> columns = new TreeSet<>(settings.columns().keySet());
+        columns.removeAll(Set.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS));
+        // An answer may be an empty text, which isn't the same as none.
+        if (!absent.contains(RowTask.ANSWER)) {
+            columns.remove(RowTask.ANSWER);
+        }
+        return columns;
+    }
+
+    @Override
+    public boolean hasDemonstrations() {
+        return settings.hasDemonstrations();
+    }
+
+    @Override
+    public String demonstration(Problem problem, Seed seed) {
+        return settings.demonstration(problem, seed);
+    }
+
+    @Override
+    public boolean hasLabels() {
+        return settings.hasLabels();
+    }
+
+    @Override
+    public LabelledReply labelledReply(Problem problem, Seed seed) {
+        return settings.labelledReply(problem, seed);
+    }
+
+    @Override
+    public boolean hasPreferences() {
+        return settings.hasPreferences();
+    }
+
+    @Override
+    public Preference preference(Problem problem, Seed seed) {
+        return settings.preference(problem, seed);
+    }
+}

@@ -1,0 +1,78 @@
+package org.waggle.driver.dataset.source;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.Row;
+import org.jspecify.annotations.Nullable;
+import org.waggle.driver.dataset.schema.BadRow;
+
+/**
+ * Reads rows of typed columns, each made text by Spark.
+ *
+ * @param columns the columns that are wanted
+ */
+record ColumnDecoder(List<Column> columns) implements RowDecoder {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern FINITE = Pattern.compile("-?[0-9.]{1,400}(E-?[0-9]{1,3})?");
+
+    /**
+     * A column.
+     *
+     * @param name its name in the file
+     * @param kind how its text is meant
+     */
+    record Column(String name, Kind kind) implements java.io.Serializable {}
+
+    /** How the text of a column is meant. */
+    enum Kind {
+        /** As it is. */
+        TEXT,
+        /** As a number, without the exponent or the zero that Spark gives a fraction's type. */
+        NUMBER,
+        /** As JSON. */
+        JSON
+    }
+
+    @Override
+    public JsonNode decode(Row row) throws BadRow {
+        ObjectNode node = JSON.createObjectNode();
+        for (int i = 0; i < columns.size(); i++) {
+            Column column = columns.get(i);
+            node.set(column.name(), value(column, row.getString(i)));
+        }
+        return node;
+    }
+
+    private static @Nullable JsonNode value(Column column, @Nullable String text) throws BadRow {
+        if (text == null) {
+            return JSON.nullNode();
+        }
+        return switch (column.kind()) {
+            case TEXT -> JSON.getNodeFactory().textNode(text);
+            case NUMBER -> number(text);
+            case JSON -> tree(column, text);
+        };
+    }
+
+    private static JsonNode number(String text) {
+        if (!FINITE.matcher(text).matches()) {
+            return JSON.getNodeFactory().textNode(text);
+        }
+        BigDecimal number = new BigDecimal(text).stripTrailingZeros();
+        return DecimalNode.valueOf(number.setScale(Math.max(0, number.scale())));
+    }
+
+    private static JsonNode tree(Column column, String text) throws BadRow {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw new BadRow("column '%s' is not what Spark says it is (%s)", column.name(), e.getOriginalMessage());
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.waggle.driver.dataset.source;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.FilterReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The characters of a file, which is UTF-8 unless its first bytes say otherwise. A byte-order mark is no part of them.
+ * However much a small file unpacks to, a single record has a bound.
+ */
+final class DataText extends FilterReader {
+    /** Stands for what can't be decoded: half of a pair, which no decoder gives. */
+    static final char UNDECODABLE = '\uDFFF';
+
+    /** How many characters are looked at to see how a file is written. */
+    static final int HEAD = 1 << 16;
+
+    private static final int MOST_CHARACTERS = 1 << 28;
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    private final Charset charset;
+    private final String head;
+    private long taken;
+
+    private DataText(BufferedReader in, Charset charset) throws IOException {
+        super(in);
+        this.charset = charset;
+        in.mark(1);
+        if (in.read() != BYTE_ORDER_MARK) {
+            in.reset();
+        }
+        in.mark(HEAD);
+        char[] first = new char[HEAD];
+        int length = read(first, 0, HEAD);
+        in.reset();
+        this.head = new String(first, 0, Math.max(length, 0));
+        this.taken = 0;
+    }
+
+    static DataText open(PackedFile file) throws IOException {
+        InputStream in = new BufferedInputStream(file.open(), 1 << 16);
+        try {
+            in.mark(Integer.BYTES);
+            Charset charset = charset(in.readNBytes(Integer.BYTES));
+            in.reset();
+            Reader characters = new InputStreamReader(
+                    in,
+                    charset.newDecoder()
+                            .onMalformedInput(CodingErrorAction.REPLACE)
+                            .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                            .replaceWith(String.valueOf(UNDECODABLE)));
+            return new DataText(new BufferedReader(characters, HEAD), charset);
+        } catch (IOException | RuntimeException e) {
+            in.close();
+            throw e;
+        }
+    }
+
+    /** By the byte-order mark; or by where the zeros are, as text has none. */
+    private static Charset charset(byte[] first) {
+        if (first.length < Integer.BYTES) {
+            return StandardCharsets.UTF_8;
+        }
+        int mark = (first[0] & 0xFF) << Byte.SIZE | (first[1] & 0xFF);
+        boolean isEvenZero = first[0] == 0 && first[2] == 0;
+        boolean isOddZero = first[1] == 0 && first[3] == 0;
+        if (mark == 0xFFFE || (isOddZero && !isEvenZero)) {
+            return mark == 0xFFFE && first[2] == 0 && first[3] == 0
+                    ? Charset.forName("UTF-32LE")
+                    : StandardCharsets.UTF_16LE;
+        }
+        return mark == 0xFEFF || (isEvenZero && !isOddZero) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+    }
+
+    boolean isUtf8() {
+        return charset.equals(StandardCharsets.UTF_8);
+    }
+
+    /** What the text begins with: at most {@link #HEAD} characters. */
+    String head() {
+        return head;
+    }
+
+    /** Whether {@link #head} is all of it. */
+    boolean isShort() {
+        return head.length() < HEAD;
+    }
+
+    /** Says that a record ends here. */
+    void recordEnds() {
+        taken = 0;
+    }
+
+    @Override
+    public int read() throws IOException {
+        return counted(super.read(), 1);
+    }
+
+    @Override
+    public int read(char[] target, int from, int length) throws IOException {
+        int read = 0;
+        for (int more = 0; more >= 0 && read < length; more = super.read(target, from + read, length - read)) {
+            read += more;
+        }
+        return counted(read == 0 && length > 0 ? -1 : read, read);
+    }
+
+    private int counted(int result, int read) throws IOException {
+        taken += Math.max(read, 0);
+        if (taken > MOST_CHARACTERS) {
+            throw new IOException("a record has more than %,d characters (is a quote or a bracket never closed?)"
+                    .formatted(MOST_CHARACTERS));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,84 @@
+package org.waggle.driver.dataset.source;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.GlobExpander;
+import org.apache.hadoop.fs.GlobFilter;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.security.AccessControlException;
+
+/**
+ * Finds what a pattern means, as {@link FileSystem#globStatus} does, which fails where a name has a colon.
+ *
+ * @param files where it looks
+ */
+record FilePattern(FileSystem files) {
+    /** The files and folders, of each only one; none if nothing fits. */
+    List<FileStatus> fitting(Path pattern) throws IOException {
+        List<FileStatus> fitting = new ArrayList<>();
+        for (String each : GlobExpander.expand(pattern.toUri().getPath())) {
+            List<FileStatus> found = List.of(
+                    folder(new Path(files.getUri().getScheme(), files.getUri().getAuthority(), "/")));
+            String[] names = each.replaceFirst("^/+", "").split("/+");
+            for (int i = 0; i < names.length; i++) {
+                found = inside(found, names[i], i == names.length - 1);
+            }
+            fitting.addAll(found);
+        }
+        return fitting;
+    }
+
+    /** What is at a path: one thing or none. */
+    List<FileStatus> existing(Path path) throws IOException {
+        try {
+            return List.of(files.getFileStatus(path));
+        } catch (FileNotFoundException | AccessControlException e) {
+            return List.of();
+        }
+    }
+
+    /** A folder that nobody has looked at: on some stores one may read what is in it, but not what is above. */
+    private static FileStatus folder(Path path) {
+        return new FileStatus(0, true, 0, 0, 0, path);
+    }
+
+    private List<FileStatus> inside(List<FileStatus> folders, String name, boolean isLast) throws IOException {
+        GlobFilter filter = new GlobFilter(name);
+        List<FileStatus> found = new ArrayList<>();
+        for (FileStatus folder : folders) {
+            if (!folder.isDirectory()) {
+                continue;
+            }
+            if (filter.hasPattern()) {
+                listed(folder).stream()
+                        .filter(child -> filter.accept(child.getPath()))
+                        .forEach(found::add);
+            } else {
+                String plain = name.replaceAll("\\\\(.)", "$1");
+                Path path = new Path(folder.getPath(), new Path(null, null, plain));
+                found.addAll(isLast ? existing(path) : List.of(folder(path)));
+            }
+        }
+        return found;
+    }
+
+    private List<FileStatus> listed(FileStatus folder) throws IOException {
+        try {
+            FileStatus[] listed = files.listStatus(folder.getPath());
+            boolean isFile = listed.length == 1
+                    && listed[0].isFile()
+                    && listed[0]
+                            .getPath()
+                            .toUri()
+                            .getPath()
+                            .equals(folder.getPath().toUri().getPath());
+            return isFile ? List.of() : List.of(listed);
+        } catch (FileNotFoundException | AccessControlException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.Map;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+
+/** Tells what a file is that can't be the text that its recipe says. */
+final class ForeignFile {
+    /** What is wrong with a row that can't be decoded, in a file that is UTF-8 otherwise. */
+    static final String NOT_UTF8 = "it is not UTF-8 (save the file as UTF-8)";
+
+    private static final Map<String, String> BEGINNINGS = Map.of(
+            "PK\u0003\u0004", "it is a ZIP archive or a workbook (unpack it, or save it as text)",
+            "PAR1", "it is Parquet (see format)",
+            "version https://git-lfs.github.com/spec/", "it is only Git LFS's pointer to the data (run git lfs pull)",
+            "<!DOCTYPE html", "it is a web page (download the file itself)",
+            "<!doctype html", "it is a web page (download the file itself)");
+
+    private static final int SHOWN = 24;
+
+    private ForeignFile() {}
+
+    /**
+     * Refuses a file by what it begins with. A file is in another encoding if no letter beyond ASCII is UTF-8; else it
+     * has damaged rows.
+     */
+    static void refuse(Path file, String head) {
+        BEGINNINGS.forEach((beginning, what) -> {
+            if (head.startsWith(beginning)) {
+                throw RunException.input("Cannot read data %s: %s", Storage.shown(file), what);
+            }
+        });
+        int first = head.indexOf(DataText.UNDECODABLE);
+        if (first >= 0 && head.chars().allMatch(letter -> letter <= 0x7F || letter == DataText.UNDECODABLE)) {
+            long line = 1
+                    + head.chars().limit(first).filter(letter -> letter == '\n').count();
+            throw RunException.input(
+                    "Cannot read data %s: line %d is not UTF-8, at '%s' (save the file as UTF-8)",
+                    Storage.shown(file), line, around(head, first));
+        }
+    }
+
+    private static String around(String head, int place) {
+        String near = head.substring(Math.max(0, place - SHOWN), Math.min(head.length(), place + SHOWN));
+        String shown = near.replace(DataText.UNDECODABLE, '\uFFFD').replaceAll("\\p{Cntrl}++", " ");
+        return shown.strip();
+    }
+}

@@ -1,0 +1,53 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.Optional;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
+
+/**
+ * Finds the rows that a task means.
+ *
+ * @param spark the session that knows the tables
+ * @param storage where files lie
+ */
+public record Origins(SparkSession spark, Storage storage) {
+    /**
+     * All rows but those of {@link #heldOut}.
+     *
+     * @throws org.waggle.common.failure.RunException if there are none
+     */
+    public Origin all(RowTask task) {
+        if (task instanceof Dataset files) {
+            return files(files.path(), files.format());
+        }
+        if (task instanceof Table table) {
+            return query(table.path(), table.query());
+        }
+        throw RunException.input(
+                "Invalid task: query (only a phase can ask what the run has sampled; of another run: {type: table, sql: \"SELECT … FROM parquet.`runs/a/rollouts`\"})");
+    }
+
+    /** Rows that are only measured on; nothing if those are a share of all. */
+    public Optional<Origin> heldOut(RowTask task) {
+        if (task.heldOut() instanceof HeldOut.Files other && task instanceof Dataset files) {
+            return Optional.of(files(other.path(), files.format()));
+        }
+        return task.heldOut() instanceof HeldOut.Rows other
+                ? Optional.of(query(Table.shown(other.name()), other.query()))
+                : Optional.empty();
+    }
+
+    private Origin files(String path, DataFormat format) {
+        return new Origin.Files(new DataFiles(storage, format).of(path));
+    }
+
+    private Origin query(String path, String query) {
+        return new Origin.Rows(TableLook.rows(spark, path, query));
+    }
+}

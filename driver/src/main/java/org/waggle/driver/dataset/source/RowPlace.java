@@ -1,0 +1,106 @@
+package org.waggle.driver.dataset.source;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.Text;
+import org.apache.hadoop.util.LineReader;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.storage.Storage;
+
+/**
+ * Says where a row stands, for messages: what a task reads of the middle of a file nobody has counted, so it is looked
+ * for only then.
+ */
+public final class RowPlace {
+    private static final String TEXT = "text";
+
+    /** Characters of a row. */
+    private static final int SHOWN = 120;
+
+    /** What {@link #kept} gives of a row: where it stands, or a line to look for in its file. */
+    public static final StructType KEPT = new StructType()
+            .add(TEXT, DataTypes.StringType)
+            .add(Source.FILE, DataTypes.StringType)
+            .add(Source.LINE, DataTypes.BinaryType);
+
+    private final Storage storage;
+    private String file = "";
+    private long rowsBefore;
+
+    public RowPlace(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** Takes notice of the next row of a partition, and says where it stands if it must. */
+    public void next(Row row) {
+        String path = row.getAs(Source.FILE);
+        rowsBefore = path.equals(file) ? rowsBefore + 1 : 0;
+        file = path;
+    }
+
+    /** Such as {@code data/train.jsonl line 12}. */
+    public String of(Row row) {
+        if (file.isEmpty()) {
+            return "a row with " + beginning(row);
+        }
+        Path path = new Path(URI.create(file));
+        Long number = row.getAs(Source.ROW);
+        if (row.schema().getFieldIndex(Source.LINE).isDefined()) {
+            return "%s line %d"
+                    .formatted(Storage.shown(path), number == null ? lineNumber(path, row.getAs(Source.LINE)) : number);
+        }
+        return "%s row %d".formatted(Storage.shown(path), 1 + (number == null ? rowsBefore : number));
+    }
+
+    /** Of a table nobody counts the rows. */
+    private static String beginning(Row row) {
+        String values = IntStream.range(0, row.size())
+                .filter(i -> row.get(i) instanceof String text && !text.isEmpty())
+                .mapToObj(i -> "%s '%s'".formatted(row.schema().fieldNames()[i], OneLine.of(row.get(i))))
+                .collect(Collectors.joining(", "));
+        return values.length() > SHOWN ? values.substring(0, SHOWN) + "…" : values.isEmpty() ? "nothing" : values;
+    }
+
+    /** The place of the row that was taken notice of last, to be told later and elsewhere by {@link #ofKept}. */
+    public Row kept(Row row) {
+        boolean isCounted = row.schema().getFieldIndex(Source.LINE).isEmpty() || row.getAs(Source.ROW) != null;
+        return isCounted ? RowFactory.create(of(row), file, null) : RowFactory.create("", file, row.getAs(Source.LINE));
+    }
+
+    /** Where a row stands that was {@link #kept}: only now is its line looked for. */
+    public String ofKept(Row kept) {
+        String text = kept.getAs(TEXT);
+        if (!text.isEmpty()) {
+            return text;
+        }
+        Path path = new Path(URI.create(kept.getAs(Source.FILE)));
+        return "%s line %d".formatted(Storage.shown(path), lineNumber(path, kept.getAs(Source.LINE)));
+    }
+
+    /** Number of the first line with these bytes, from 1; what one of them is told of holds for all. */
+    private long lineNumber(Path path, byte[] wanted) {
+        try (InputStream in = new PackedFile(storage, path).open();
+                LineReader lines = new LineReader(in)) {
+            Text line = new Text();
+            long number = 0;
+            while (lines.readLine(line) > 0) {
+                number++;
+                if (Arrays.equals(line.getBytes(), 0, line.getLength(), wanted, 0, wanted.length)) {
+                    return number;
+                }
+            }
+            return number;
+        } catch (IOException e) {
+            throw new IllegalStateException("Cannot read %s again".formatted(path), e);
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package org.waggle.driver.dataset.source;
+
+import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.isnan;
+import static org.apache.spark.sql.functions.lit;
+import static org.apache.spark.sql.functions.to_json;
+import static org.apache.spark.sql.functions.when;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.DataFrameReader;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DoubleType;
+import org.apache.spark.sql.types.FloatType;
+import org.apache.spark.sql.types.MapType;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.util.SerializableConfiguration;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.source.ColumnDecoder.Kind;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Rows of files as Spark reads them, and what makes sense of them.
+ *
+ * @param rows what was read, with {@link #FILE} and {@link #ROW}; lines in {@link #LINE}
+ * @param decoder takes the columns out of a row
+ */
+public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder) {
+    /** The bytes of a line, or a row as JSON. */
+    static final String LINE = "waggle_line";
+
+    /** The file that a row comes from, as a URI; empty in a table. */
+    static final String FILE = "waggle_file";
+
+    /** Number of a line in its file, from 1, or of a row in Parquet, from 0; null where nobody has counted. */
+    static final String ROW = "waggle_row";
+
+    /** What is wrong with a line; empty if nothing is. */
+    static final String WRONG = "waggle_wrong";
+
+    private static final Column PATH = col("_metadata.file_path");
+
+    /** The rows, of which nothing is read yet but the names of their columns. */
+    public static Source open(SparkSession spark, RowTask settings, Origin origin) {
+        return origin instanceof Origin.Rows table
+                ? columns(table.rows(), settings, lit(""), lit(null).cast(DataTypes.LongType))
+                : open(spark, (Dataset) settings, ((Origin.Files) origin).found());
+    }
+
+    private static Source open(SparkSession spark, Dataset settings, List<FileStatus> files) {
+        if (settings.format() != DataFormat.PARQUET) {
+            return text(spark, settings, files);
+        }
+        files.forEach(file -> requireNoColon(file.getPath()));
+        return parquet(
+                spark,
+                settings,
+                files.stream().map(file -> file.getPath().toString()).toArray(String[]::new));
+    }
+
+    /** Spark looks for a checksum beside a local file, under a name that Hadoop then takes for a URI. */
+    private static void requireNoColon(Path file) {
+        if ("file".equals(file.toUri().getScheme()) && file.toUri().getPath().indexOf(':') >= 0) {
+            throw RunException.input(
+                    "Cannot read data %s: the name of a local Parquet file and its folders must have no colon (rename it)",
+                    Storage.shown(file));
+        }
+    }
+
+    private static Source text(SparkSession spark, Dataset settings, List<FileStatus> files) {
+        List<List<FilePart>> tasks = FilePart.dealt(
+                files,
+                spark.sessionState().conf().filesMaxPartitionBytes(),
+                spark.sparkContext().defaultParallelism());
+        FileRecords records = new FileRecords(
+                settings.format(),
+                new TreeSet<>(settings.columns().values()),
+                new SerializableConfiguration(spark.sparkContext().hadoopConfiguration()),
+                tasks);
+        return new Source(
+                spark.range(0, tasks.size(), 1, Math.max(tasks.size(), 1))
+                        .mapPartitions(records, Encoders.row(FileRecords.SCHEMA)),
+                new LineDecoder(settings.format()));
+    }
+
+    private static Source parquet(SparkSession spark, Dataset settings, String[] paths) {
+        org.apache.spark.sql.Dataset<Row> rows = reader(spark).parquet(paths);
+        if (paths.length > 1 && !hasAll(settings, rows.schema())) {
+            // Spark has looked at one file only, and others may have more columns.
+            rows = reader(spark).option("mergeSchema", "true").parquet(paths);
+        }
+        return columns(rows, settings, PATH, col("_metadata.row_index"));
+    }
+
+    /** The columns that the recipe names, and where a row stands. */
+    private static Source columns(
+            org.apache.spark.sql.Dataset<Row> rows, RowTask settings, Column file, Column number) {
+        List<StructField> wanted = wanted(settings, rows.schema());
+        List<Column> columns = new ArrayList<>();
+        List<ColumnDecoder.Column> decoded = new ArrayList<>();
+        for (StructField field : wanted) {
+            columns.add(asText(field));
+            decoded.add(new ColumnDecoder.Column(field.name(), kind(field.dataType())));
+        }
+        columns.addAll(List.of(file.as(FILE), number.as(ROW)));
+        return new Source(rows.select(columns.toArray(Column[]::new)), new ColumnDecoder(decoded));
+    }
+
+    /** The files are found already: a bracket in a name is no pattern. */
+    private static DataFrameReader reader(SparkSession spark) {
+        // Times as pandas writes them; they may stand in columns that nobody asks for.
+        spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
+        return spark.read().option("globPaths", "false");
+    }
+
+    private static boolean hasAll(RowTask settings, StructType schema) {
+        try {
+            for (String name : settings.columns().values()) {
+                column(schema, name);
+            }
+            return true;
+        } catch (BadRow e) {
+            return false;
+        }
+    }
+
+    /** The columns of the file that hold what the recipe names. */
+    private static List<StructField> wanted(RowTask settings, StructType schema) {
+        Set<StructField> wanted = new LinkedHashSet<>();
+        for (String name : new TreeSet<>(settings.columns().values())) {
+            try {
+                wanted.add(column(schema, name));
+            } catch (BadRow e) {
+                throw RunException.input("Cannot read data %s: %s", settings.path(), e.reason());
+            }
+        }
+        return List.copyOf(wanted);
+    }
+
+    /** The column that holds what a name means; its parts are looked for as far as types tell them. */
+    private static StructField column(StructType type, String name) throws BadRow {
+        List<String> names = List.of(type.fieldNames());
+        ColumnPath.Step step = ColumnPath.step(names, name)
+                .orElseThrow(() -> new BadRow("it has no column '%s' (it has: %s)", name, String.join(", ", names)));
+        StructField column = type.apply(step.column());
+        if (!step.rest().isEmpty() && column.dataType() instanceof StructType parts) {
+            column(parts, step.rest());
+        }
+        return column;
+    }
+
+    /** Tables without nulls have what is no number in their place. */
+    private static Column asText(StructField field) {
+        Column column = col(quoted(field.name()));
+        if (isNested(field.dataType())) {
+            return to_json(column);
+        }
+        boolean isFraction = field.dataType() instanceof DoubleType || field.dataType() instanceof FloatType;
+        return (isFraction ? when(isnan(column), null).otherwise(column) : column).cast(DataTypes.StringType);
+    }
+
+    private static boolean isNested(DataType type) {
+        return type instanceof StructType || type instanceof ArrayType || type instanceof MapType;
+    }
+
+    private static Kind kind(DataType type) {
+        if (type instanceof NumericType) {
+            return Kind.NUMBER;
+        }
+        return isNested(type) || type instanceof BooleanType ? Kind.JSON : Kind.TEXT;
+    }
+
+    private static String quoted(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+}

@@ -1,0 +1,5 @@
+/** Finds data files and tables, and reads their rows. */
+@NullMarked
+package org.waggle.driver.dataset.source;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Map;
+
+/** What else a problem brings, as one JSON object. */
+public final class ExtraText {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final TypeReference<Map<String, String>> TEXTS = new TypeReference<>() {};
+
+    private ExtraText() {}
+
+    /** Encodes the values as JSON. */
+    public static String of(Map<String, String> extra) {
+        try {
+            return JSON.writeValueAsString(extra);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Cannot write %s as JSON".formatted(extra.keySet()), e);
+        }
+    }
+
+    /** Decodes what {@link #of} returned. */
+    public static Map<String, String> parse(String json) {
+        try {
+            return JSON.readValue(json, TEXTS);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Cannot read %s as JSON".formatted(json), e);
+        }
+    }
+}

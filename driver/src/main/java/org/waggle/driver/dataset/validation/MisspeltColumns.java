@@ -1,0 +1,70 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.Row;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Refuses names of columns that no row has: such a name is rather misspelt than meant for some rows only.
+ *
+ * @param source the rows
+ * @param settings what the recipe says
+ */
+public record MisspeltColumns(Source source, RowTask settings) {
+    private static final int FIRST_ROWS = 100;
+
+    /**
+     * Looks for columns in the first rows.
+     *
+     * @param empty names in the recipe of columns that no problem has a value of
+     */
+    public void refuse(Collection<String> empty) {
+        List<JsonNode> rows = first();
+        for (String name : empty) {
+            String column = settings.columns().getOrDefault(name, name);
+            if (!rows.isEmpty() && rows.stream().allMatch(row -> lacks(row, column))) {
+                throw RunException.input(
+                        "Cannot read data %s: no row has columns.%s: %s",
+                        settings.path(), name, reason(rows.get(0), column));
+            }
+        }
+    }
+
+    private List<JsonNode> first() {
+        return source.rows().takeAsList(FIRST_ROWS).stream()
+                .flatMap(row -> decoded(row).stream())
+                .toList();
+    }
+
+    /** What can't be read has been counted, and says nothing of its columns. */
+    private Optional<JsonNode> decoded(Row row) {
+        try {
+            return Optional.of(source.decoder().decode(row));
+        } catch (BadRow e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean lacks(JsonNode row, String column) {
+        try {
+            return ColumnPath.value(row, column).isMissingNode();
+        } catch (BadRow e) {
+            return false;
+        }
+    }
+
+    private static String reason(JsonNode row, String column) {
+        try {
+            return ColumnPath.missing(row, column).reason();
+        } catch (BadRow e) {
+            return e.reason();
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package org.waggle.driver.dataset.validation;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * What a row must have beside its question, as somebody reads it. A problem that is held out is only sampled from and
+ * judged, so it needs no reply.
+ *
+ * @param reply whether a phase learns from replies
+ * @param pair whether a phase learns from pairs of replies
+ * @param label whether a phase learns how right replies are
+ * @param training names of columns that rewards of training can't do without, each with the name of such a reward
+ * @param heldOut the same of evaluators
+ * @param measured another task whose held-out questions the rows mustn't give away; null for none
+ */
+public record Needs(
+        boolean reply,
+        boolean pair,
+        boolean label,
+        SortedMap<String, String> training,
+        SortedMap<String, String> heldOut,
+        @Nullable Task measured)
+        implements Serializable {
+    private static final Set<String> READ_HERE = Set.of(
+            RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
+
+    /** Nothing but a question. */
+    public static final Needs NONE = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>());
+
+    /** What rows need of a task whose held-out questions are its own. */
+    public Needs(
+            boolean reply,
+            boolean pair,
+            boolean label,
+            SortedMap<String, String> training,
+            SortedMap<String, String> heldOut) {
+        this(reply, pair, label, training, heldOut, null);
+    }
+
+    /** What the phases, rewards and evaluators of a recipe and its nodes need. */
+    public static Needs of(Recipe recipe) {
+        return of(
+                recipe,
+                recipe.phases().stream().filter(phase -> !phase.hasOwnTask()).toList());
+    }
+
+    /** What a phase needs of its own task. */
+    public static Needs of(Recipe recipe, PhaseRecipe phase) {
+        return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
+    }
+
+    private Needs beside(@Nullable Task other) {
+        return new Needs(reply, pair, label, training, heldOut, other);
+    }
+
+    private static Needs of(Recipe recipe, List<PhaseRecipe> phases) {
+        Set<TrainingSignal> signals =
+                phases.stream().flatMap(phase -> phase.signals().stream()).collect(Collectors.toSet());
+        Set<String> named = named(Stream.concat(
+                Stream.of(recipe.task()), recipe.nodes().values().stream().map(NodeRecipe::task)));
+        SortedMap<String, String> training = new TreeMap<>();
+        phases.stream()
+                .filter(phase -> phase.signals().contains(TrainingSignal.REWARDS))
+                .flatMap(phase -> Stream.concat(
+                        Stream.of(recipe.of(phase).rewards()),
+                        recipe.nodes().values().stream().map(NodeRecipe::rewards)))
+                .forEach(rewards -> training.putAll(columns(rewards, named)));
+        return of(
+                signals, training, recipe.evaluators().isEmpty() ? new TreeMap<>() : columns(recipe.rewards(), named));
+    }
+
+    private static Needs of(
+            Set<TrainingSignal> signals, SortedMap<String, String> training, SortedMap<String, String> heldOut) {
+        return new Needs(
+                signals.contains(TrainingSignal.DEMONSTRATIONS) || signals.contains(TrainingSignal.LABELS),
+                signals.contains(TrainingSignal.PREFERENCES),
+                signals.contains(TrainingSignal.LABELS),
+                training,
+                heldOut);
+    }
+
+    /** What a task needs of the rows that it makes its problems of, if these are needed of it. */
+    public Needs of(DerivedTask task) {
+        SortedMap<String, String> columns = new TreeMap<>();
+        task.columns().forEach(column -> columns.put(column, "judge"));
+        return of(Set.of(task.signal()), columns, new TreeMap<>()).beside(measured);
+    }
+
+    /** What rewards need that judge completions of all problems. */
+    public static Needs of(Task task, Map<String, Reward> rewards) {
+        SortedMap<String, String> columns = columns(rewards, named(Stream.of(task)));
+        return new Needs(false, false, false, columns, columns);
+    }
+
+    /** Names of columns that go to the rewards. */
+    private static Set<String> named(Stream<Task> tasks) {
+        return tasks.flatMap(task -> task instanceof RowTask data ? data.columns().keySet().stream() : Stream.empty())
+                .filter(name -> !READ_HERE.contains(name))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static SortedMap<String, String> columns(Map<String, Reward> rewards, Set<String> named) {
+        SortedMap<String, String> columns = new TreeMap<>();
+        rewards.forEach(
+                (name, reward) -> reward.neededColumns(named).forEach(column -> columns.putIfAbsent(column, name)));
+        return columns;
+    }
+}

@@ -1,0 +1,119 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Messages;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.Labels;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Says of a problem what its row doesn't have, and refuses it where the recipe can't do without.
+ *
+ * @param settings which column is what
+ * @param needs what the recipe needs
+ */
+record RowNeeds(RowTask settings, Needs needs) implements Serializable {
+    /**
+     * Refuses a row that lacks what its problem is needed for.
+     *
+     * @return names of the columns that it has no value in, and can do without
+     */
+    SortedSet<String> check(JsonNode row, Problem problem, boolean heldOut) throws BadRow {
+        SortedSet<String> absent = absent(row, problem);
+        for (Map.Entry<String, String> need : (heldOut ? needs.heldOut() : needs.training()).entrySet()) {
+            if (absent.contains(need.getKey())) {
+                throw new BadRow("%s (the reward %s needs it)", lack(row, need.getKey()), need.getValue());
+            }
+        }
+        if (!heldOut && needs.pair()) {
+            for (String name : List.of(RowTask.CHOSEN, RowTask.REJECTED)) {
+                if (!problem.extra().containsKey(name)) {
+                    throw new BadRow("%s", lack(row, name));
+                }
+                checkReply(row, name, problem);
+            }
+        }
+        if (!heldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
+            checkAnswer(row, problem);
+        }
+        if (!heldOut && needs.label()) {
+            checkLabel(row, problem);
+        }
+        return absent;
+    }
+
+    private void checkLabel(JsonNode row, Problem problem) throws BadRow {
+        String label = problem.extra().get(RowTask.LABEL);
+        if (label == null) {
+            throw new BadRow("%s", lack(row, RowTask.LABEL));
+        }
+        try {
+            Labels.parse(label);
+        } catch (IllegalArgumentException e) {
+            throw new BadRow(
+                    "column '%s': %s",
+                    settings.columns().getOrDefault(RowTask.LABEL, RowTask.LABEL), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Of a conversation only the last message is the reply: what stands between would be lost. */
+    private void checkReply(JsonNode row, String name, Problem problem) throws BadRow {
+        String column = settings.columns().getOrDefault(name, name);
+        if (settings.hasSharedBeginnings() || Values.present(row, column).isTextual()) {
+            return;
+        }
+        int messages = Messages.afterQuestion(Messages.of(row, column), problem);
+        if (messages != 1) {
+            throw new BadRow("column '%s' has %d messages after the question (must be one)", column, messages);
+        }
+    }
+
+    /** An answer is what a problem without a column of replies demonstrates. */
+    private void checkAnswer(JsonNode row, Problem problem) throws BadRow {
+        if (settings.columns().containsKey(RowTask.COMPLETION)) {
+            throw new BadRow("%s", lack(row, RowTask.COMPLETION));
+        }
+        if (problem.answer().isBlank()) {
+            throw new BadRow(
+                    "%s",
+                    settings.columns().containsKey(RowTask.MESSAGES)
+                            ? "the conversation doesn't end with a reply in words"
+                            : lack(row, RowTask.ANSWER));
+        }
+    }
+
+    private String lack(JsonNode row, String name) throws BadRow {
+        String column = settings.columns().getOrDefault(name, name);
+        try {
+            Values.present(row, column);
+        } catch (BadRow e) {
+            return e.reason();
+        }
+        return "column '%s' is empty".formatted(column);
+    }
+
+    /** Names of the columns that the row has no value in. */
+    SortedSet<String> absent(JsonNode row, Problem problem) throws BadRow {
+        SortedSet<String> absent = new TreeSet<>();
+        for (Map.Entry<String, String> column : settings.columns().entrySet()) {
+            boolean isThere = switch (column.getKey()) {
+                case RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS -> true;
+                case RowTask.ANSWER ->
+                    !problem.answer().isEmpty()
+                            || Values.optional(row, column.getValue()).isPresent();
+                default -> problem.extra().containsKey(column.getKey());
+            };
+            if (!isThere) {
+                absent.add(column.getKey());
+            }
+        }
+        return absent;
+    }
+}

@@ -1,0 +1,88 @@
+package org.waggle.driver.dataset.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.driver.dataset.schema.BadRow;
+
+class SharedBeginningTest {
+    private static JsonNode texts(String chosen, String rejected) {
+        return JsonNodeFactory.instance.objectNode().put("c", chosen).put("r", rejected);
+    }
+
+    /** Messages of the user and the assistant in turn. */
+    private static JsonNode conversations(String[] chosen, String[] rejected) {
+        ObjectNode row = JsonNodeFactory.instance.objectNode();
+        for (String column : new String[] {"c", "r"}) {
+            String[] said = column.equals("c") ? chosen : rejected;
+            for (int i = 0; i < said.length; i++) {
+                row.withArray(column)
+                        .addObject()
+                        .put("role", i % 2 == 0 ? "user" : "assistant")
+                        .put("content", said[i]);
+            }
+        }
+        return row;
+    }
+
+    private static String reason(JsonNode row) {
+        return catchThrowableOfType(BadRow.class, () -> SharedBeginning.of(row, "c", "r"))
+                .reason();
+    }
+
+    /** Expected values are what TRL's extract_prompt gives. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `H: 2+2?~~A: It is 4.` | `H: 2+2?~~A: Go away.` | `H: 2+2?~~A:`  | ` It is 4.` | ` Go away.`
+            `The sky is blue.`     | `The sky is green.`    | `The sky is`   | ` blue.`    | ` green.`
+            `A: I am`              | `A: I'm`               | `A: I`         | ` am`        | `'m`
+            `A: Yes, so`           | `A: Yes`               | `A: Ye`        | `s, so`      | `s`
+            `A: \uD83D\uDE00`      | `A: \uD83D\uDE01`      | `A:`           | ` \uD83D\uDE00` | ` \uD83D\uDE01`
+            """)
+    void textsAreCutWhereTheyDiffer(String chosen, String rejected, String text, String better, String worse)
+            throws BadRow {
+        SharedBeginning shared = SharedBeginning.of(texts(chosen, rejected), "c", "r");
+
+        assertThat(shared.text()).isEqualTo(text);
+        assertThat(shared.chosen()).isEqualTo(better);
+        assertThat(shared.rejected()).isEqualTo(worse);
+        assertThat(shared.messages()).isEmpty();
+    }
+
+    @Test
+    void conversationsAreCutBeforeTheLastMessage() throws BadRow {
+        SharedBeginning shared = SharedBeginning.of(
+                conversations(new String[] {"a", "b", "c", "good"}, new String[] {"a", "b", "c", "bad"}), "c", "r");
+
+        assertThat(shared.messages()).hasSize(3);
+        assertThat(shared.text()).isEmpty();
+        assertThat(shared.chosen()).isEqualTo("good");
+        assertThat(shared.rejected()).isEqualTo("bad");
+    }
+
+    @Test
+    void aConversationMayBeJsonInAColumnOfText() throws BadRow {
+        JsonNode row = conversations(new String[] {"a", "good"}, new String[] {"a", "bad"});
+
+        assertThat(SharedBeginning.of(
+                                texts(row.get("c").toString(), row.get("r").toString()), "c", "r")
+                        .chosen())
+                .isEqualTo("good");
+    }
+
+    @Test
+    void pairsWithoutAQuestionOrWithSeveralRepliesAreRefused() {
+        assertThat(reason(texts("Foo", "Bar"))).startsWith("columns 'c' and 'r' don't begin alike");
+        assertThat(reason(texts("Foo", "Foo"))).isEqualTo("columns 'c' and 'r' say the same");
+        assertThat(reason(conversations(new String[] {"a", "b", "c", "d"}, new String[] {"a", "x", "c", "d"})))
+                .isEqualTo("column 'c' has 3 messages after what both replies begin with (must be one)");
+        assertThat(reason(conversations(new String[] {"a", "b"}, new String[] {"a", " "})))
+                .isEqualTo("column 'r' ends with a message whose content is empty (must be text)");
+    }
+}

@@ -1,0 +1,68 @@
+package org.waggle.driver.dataset.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+
+class DataFilesTest {
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void files() throws IOException {
+        for (String name : List.of(
+                "10:30.jsonl", "a1.jsonl", "a[1].jsonl", "b[x].jsonl", "c%41 #.jsonl", "old/d:1.jsonl", "_e.jsonl")) {
+            Path file = folder.resolve(name);
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, "{}\n");
+        }
+    }
+
+    private List<String> found(String path) {
+        return new DataFiles(new Storage(new Configuration()), DataFormat.JSONL)
+                .of(folder + "/" + path).stream()
+                        .map(file -> folder.relativize(
+                                        Path.of(file.getPath().toUri().getPath()))
+                                .toString())
+                        .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10:30.jsonl", "a1.jsonl", "b[x].jsonl", "c%41 #.jsonl", "old/d:1.jsonl"})
+    void aNameMeansItsFile(String name) {
+        assertThat(found(name)).containsExactly(name);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '=', textBlock = """
+            a[1].jsonl         = a1.jsonl
+            {1,a}*.jsonl       = 10:30.jsonl a1.jsonl a[1].jsonl
+            */*:?.jsonl        = old/d:1.jsonl
+            old                = old/d:1.jsonl
+            *:*                = 10:30.jsonl
+            """)
+    void aPatternFitsBesideAnyName(String pattern, String names) {
+        assertThat(found(pattern)).containsExactly(names.split(" "));
+    }
+
+    @Test
+    void whatIsNotThereIsNamed() {
+        assertThatThrownBy(() -> found("x*.jsonl"))
+                .isInstanceOf(RunException.class)
+                .hasMessageEndingWith("/x*.jsonl: there is no such file or folder");
+    }
+}

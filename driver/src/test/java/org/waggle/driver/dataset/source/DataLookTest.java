@@ -1,0 +1,103 @@
+package org.waggle.driver.dataset.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.parquet.hadoop.example.ExampleParquetWriter;
+import org.apache.parquet.io.LocalOutputFile;
+import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+
+/** What a recipe needn't say of its data. */
+class DataLookTest {
+    @TempDir
+    private Path folder;
+
+    private DataLook look(String name) {
+        return new DataLook(
+                new Storage(new Configuration()), folder.resolve(name).toString());
+    }
+
+    private Map<String, String> columns(String name, String text) throws IOException {
+        Files.writeString(folder.resolve(name), text);
+        return look(name).columns(look(name).format());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '~',
+            value = {
+                "a.jsonl ~ {\"question\": \"1+1=\", \"answer\": 2}",
+                "a.json ~ [{\"question\": \"1+1=\", \"answer\": 2}]",
+                "a.csv ~ id,question,answer|1,1+1=,2",
+                "a.csv ~ id;question;answer|1;1+1=;2",
+                "a.csv ~ question\tanswer|1+1=\t2"
+            })
+    void questionsAndAnswersAreKnownByTheirNames(String name, String text) throws IOException {
+        assertThat(columns(name, text.replace('|', '\n'))).isEqualTo(Map.of("prompt", "question", "answer", "answer"));
+    }
+
+    @Test
+    void aPromptMayBeAChatAndAnAnswerLieInside() throws IOException {
+        assertThat(
+                        columns(
+                                "a.jsonl",
+                                "{\"prompt\": [{\"role\": \"user\", \"content\": \"1+1=\"}], \"reward_model\": {\"ground_truth\": \"2\"}}"))
+                .isEqualTo(Map.of("messages", "prompt", "answer", "reward_model.ground_truth"));
+    }
+
+    @Test
+    void pairsNeedNoQuestion() throws IOException {
+        assertThat(columns("a.jsonl", "{\"chosen\": \"a b\", \"rejected\": \"a c\"}"))
+                .isEqualTo(Map.of("chosen", "chosen", "rejected", "rejected"));
+    }
+
+    @Test
+    void parquetSaysItInItsSchema() throws IOException {
+        ExampleParquetWriter.builder(new LocalOutputFile(folder.resolve("part-0.parquet")))
+                .withType(MessageTypeParser.parseMessageType(
+                        "message row { required group Messages (LIST) { repeated group list { required binary element (STRING); } }"
+                                + " required binary answer (STRING); }"))
+                .build()
+                .close();
+
+        assertThat(look("").format()).isEqualTo(DataFormat.PARQUET);
+        assertThat(look("").columns(DataFormat.PARQUET)).isEqualTo(Map.of("messages", "Messages", "answer", "answer"));
+    }
+
+    @Test
+    void spacesAroundANameAreNoPartOfIt() throws IOException {
+        assertThat(columns("a.csv", "Question , Answer \n1+1=,2\n")).containsOnlyKeys("prompt", "answer");
+    }
+
+    @Test
+    void aTitleAboveTheNamesIsTold() {
+        assertThatThrownBy(() -> columns("a.csv", "Sums of our school\nquestion,answer\n1+1=,2\n"))
+                .hasMessageContaining("it has Sums of our school (say task.columns")
+                .hasMessageEndingWith("in a table the names stand in the first line)");
+        assertThatThrownBy(() -> columns("a.csv", "Sums,,\n,,\nquestion,answer,level\n1+1=,2,1\n"))
+                .hasMessageEndingWith("(delete what is above the names)");
+    }
+
+    @Test
+    void whatNobodyCanTellIsAskedFor() throws IOException {
+        assertThatThrownBy(() -> columns("a.csv", "a,b\n1,2\n"))
+                .hasMessageContaining("which column of data")
+                .hasMessageContaining("it has a, b (say task.columns");
+        assertThatThrownBy(
+                        () -> columns("a.jsonl", "{\"instruction\": \"Add.\", \"input\": \"1, 1\", \"output\": \"2\"}"))
+                .hasMessageContaining("it has instruction, input, output");
+        assertThatThrownBy(() -> columns("a.xlsx", "PK")).hasMessageContaining("no name ends in .jsonl");
+        assertThatThrownBy(() -> look("b.csv").format()).hasMessageContaining("there is no such file or folder");
+    }
+}
