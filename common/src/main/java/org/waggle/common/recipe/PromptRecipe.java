@@ -22,11 +22,22 @@ public sealed interface PromptRecipe extends Serializable {
 
             @Default("{}")
             @Doc("Further variables of the template by name, each as JSON, such as enable_thinking: \"false\".")
-            Map<String, String> variables)
+            Map<String, String> variables,
+
+            @Later
+            @Default("template")
+            @Doc(
+                    "How tool definitions, calls and results are rendered: by the chat template, or as message text for a template without tool support.")
+            ToolFormat toolFormat)
             implements PromptRecipe {
         /** Copies the variables in the order of their names. */
         public Chat {
             variables = Collections.unmodifiableMap(new TreeMap<>(variables));
+        }
+
+        /** Leaves tools to the chat template. */
+        public Chat(String system, Map<String, String> variables) {
+            this(system, variables, ToolFormat.TEMPLATE);
         }
     }
 }

@@ -40,6 +40,11 @@ public interface Reward extends Component {
         return this;
     }
 
+    /** True if it may read any column of a dataset, so that rows keep those that the recipe does not name. */
+    default boolean takesSourceColumns() {
+        return false;
+    }
+
     /** False if an answer may take longer than engine.component-timeout-seconds: that of a model. */
     default boolean hasTimeLimit() {
         return true;

@@ -1,5 +1,7 @@
 package org.waggle.executor.gradient;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LabelledReply;
@@ -12,6 +14,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
  * Makes training items of a task's labelled replies: the last token of each labelled step counts, and its advantage is
@@ -31,8 +35,9 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, St
                     problem,
                     it.labelledReply(problem, runSeed.at("labelled reply").at(index)));
         });
-        TrainingSequence reply =
-                new Replies(prompts).reply(labelled.problem(), labelled.reply().text());
+        List<String> given = labelled.steps();
+        String text = given.isEmpty() ? labelled.reply().text() : String.join(steps.separator(), given);
+        TrainingSequence reply = new Replies(prompts).reply(labelled.problem(), text);
         if (reply.totalLength() > maxPositions) {
             throw RunException.input(
                     "Invalid reply: %d tokens of problem %s (must fit into max-positions %d)",
@@ -41,12 +46,29 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, St
         return new TrainingItem(id, new int[] {0}, List.of(marked(prompts, reply, labelled)), 1, 1);
     }
 
-    private record Labelled(Problem problem, LabelledReply reply) {}
+    private record Labelled(Problem problem, LabelledReply reply) {
+        /** The steps as the dataset lists them; empty if the separator defines them. */
+        List<String> steps() {
+            List<String> steps = new ArrayList<>();
+            ReservedExtra.json(problem, ReservedExtra.STEPS).forEach(step -> steps.add(step.asText()));
+            return steps;
+        }
+    }
+
+    private int[] stepEnds(Tokenizer tokenizer, int[] tokens, Labelled labelled) {
+        if (!labelled.steps().isEmpty()) {
+            return Steps.locate(tokenizer, tokens, labelled.steps());
+        }
+        int[] ends = steps.ends(tokenizer, tokens, tokens.length);
+        // Lines that the chat template adds before the completion, such as Qwen3's empty reasoning block, are no steps.
+        int added = Math.max(0, ends.length - steps.count(labelled.reply().text()));
+        return Arrays.copyOfRange(ends, added, ends.length);
+    }
 
     private TrainingSequence marked(Prompts prompts, TrainingSequence reply, Labelled labelled) {
         double[] labels = labelled.reply().labels();
         int length = reply.tokens().length;
-        int[] ends = labels.length == 1 ? new int[] {length} : steps.ends(prompts.tokenizer(), reply.tokens(), length);
+        int[] ends = labels.length == 1 ? new int[] {length} : stepEnds(prompts.tokenizer(), reply.tokens(), labelled);
         if (ends.length != labels.length) {
             throw RunException.input(
                     "Invalid labels: %d for %d steps of problem %s (must be one, or one for each step; separator says what is between steps)",

@@ -32,9 +32,7 @@ public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPosition
         });
         Problem problem = compared.problem();
         Preference preference = compared.preference();
-        Replies replies = new Replies(prompts);
-        List<TrainingSequence> pair =
-                List.of(replies.reply(problem, preference.chosen()), replies.reply(problem, preference.rejected()));
+        List<TrainingSequence> pair = new Replies(prompts).pair(problem, preference);
         pair.forEach(sequence -> check(sequence, problem));
         return new TrainingItem(id, new int[] {0, 1}, pair, 1, preference.probability());
     }

@@ -1,11 +1,14 @@
 package org.waggle.executor.gradient;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.tokenizer.Passage;
 import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
  * Turns texts that a model should say, or should not, into sequences to train on; each ends as the model would end it.
@@ -25,6 +28,21 @@ public record Replies(Prompts prompts) {
      */
     public TrainingSequence conversation(Problem problem, String text) {
         return sequence(prompts.conversation(problem, text));
+    }
+
+    /** Returns the chosen and the rejected sequence of a pair. */
+    public List<TrainingSequence> pair(Problem problem, Preference preference) {
+        return List.of(
+                side(ReservedExtra.side(problem, ReservedExtra.CHOSEN), preference.chosen()),
+                side(ReservedExtra.side(problem, ReservedExtra.REJECTED), preference.rejected()));
+    }
+
+    private TrainingSequence side(Problem problem, String text) {
+        List<Passage> passages = new ArrayList<>(prompts.reply(problem, text));
+        if (problem.extra().containsKey(ReservedExtra.TEMPLATE_TAIL)) {
+            passages.add(new Passage(passages.remove(passages.size() - 1).tokens(), true));
+        }
+        return sequence(passages);
     }
 
     /** What is given first is the prompt; what follows the last thing that is said is left out. */

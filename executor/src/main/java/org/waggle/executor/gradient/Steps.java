@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.waggle.common.failure.RunException;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -49,6 +50,31 @@ public record Steps(String separator) implements Serializable {
         for (int step = 0; step < ends.length - 1; step++) {
             ends[step] = tokens(tokenizer, tokens, end, beginnings.get(step).length());
         }
+        return ends;
+    }
+
+    /**
+     * Returns the number of tokens up to the end of each given step, [steps]. Steps may contain the separator.
+     *
+     * @param tokens of the completion; the last step ends with them
+     * @throws RunException if a step is blank or the tokens lack it
+     */
+    static int[] locate(Tokenizer tokenizer, int[] tokens, List<String> steps) {
+        String text = tokenizer.decode(tokens);
+        int[] ends = new int[steps.size()];
+        int begin = text.length();
+        // Backwards, because a chat template may put text of its own first, such as an empty reasoning block.
+        for (int step = ends.length - 1; step >= 0; step--) {
+            String normalized =
+                    tokenizer.decode(tokenizer.encode(steps.get(step))).strip();
+            begin = text.lastIndexOf(normalized, begin - normalized.length());
+            if (begin < 0 || normalized.isEmpty()) {
+                throw RunException.input(
+                        "Cannot label step %d of a completion: it is blank, or the chat template alters it", step + 1);
+            }
+            ends[step] = tokens(tokenizer, tokens, tokens.length, begin + normalized.length());
+        }
+        ends[ends.length - 1] = tokens.length;
         return ends;
     }
 

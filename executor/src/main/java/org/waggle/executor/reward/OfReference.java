@@ -54,6 +54,11 @@ public record OfReference(
     }
 
     @Override
+    public boolean takesSourceColumns() {
+        return reward.takesSourceColumns();
+    }
+
+    @Override
     public Scores score(Group group, StepContext context) {
         double own = reward.score(group.with(List.of(reply(group.problem()))), context)
                 .values()[0];

@@ -13,6 +13,7 @@ import org.waggle.common.failure.RunException;
  * other messages have with null, and call a message's reasoning by several names.
  */
 final class Messages {
+    private static final String WEIGHT = "weight";
     private static final String THINKING = "thinking";
     private static final String REASONING = "reasoning_content";
 
@@ -20,6 +21,27 @@ final class Messages {
     private static final List<String> NAMES = List.of(REASONING, THINKING, "reasoning");
 
     private Messages() {}
+
+    /** Whether a message has {@code weight: 0}, by which OpenAI's fine-tuning format excludes a turn from the loss. */
+    static boolean isMasked(JsonNode message) {
+        return weight(message) == 0;
+    }
+
+    /** Validates the weights and tool calls of messages. */
+    static void validate(JsonNode messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            JsonNode message = messages.get(i);
+            if (weight(message) != 0 && weight(message) != 1) {
+                throw RunException.input(
+                        "Invalid weight of message %d: %s (must be 0 or 1)", i + 1, message.get(WEIGHT));
+            }
+            ToolCalls.validate(message, i + 1);
+        }
+    }
+
+    private static double weight(JsonNode message) {
+        return message.hasNonNull(WEIGHT) ? message.get(WEIGHT).asDouble(Double.NaN) : 1;
+    }
 
     /**
      * Messages for a template; those given stay as they are.

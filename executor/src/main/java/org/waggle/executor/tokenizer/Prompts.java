@@ -1,6 +1,7 @@
 package org.waggle.executor.tokenizer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Clock;
@@ -12,10 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.ToolFormat;
 
 /** How a model reads problems: the one way from a problem to the tokens that the model continues. */
 public final class Prompts {
@@ -26,7 +30,7 @@ public final class Prompts {
     public static final Clock DAY = Clock.fixed(Instant.parse("2024-07-26T00:00:00Z"), ZoneOffset.UTC);
 
     /** Key of {@link Problem#extra} with the reply of a conversation, as JSON, where it says more than its text. */
-    public static final String REPLY = "whole-reply";
+    public static final String REPLY = ReservedExtra.REPLY;
 
     private static final String MESSAGES = "messages";
     private static final String GENERATION = "add_generation_prompt";
@@ -81,7 +85,7 @@ public final class Prompts {
 
     private boolean asksForDay(ObjectNode chat) {
         AskedClock asked = new AskedClock(clock);
-        template().text(chat, asked);
+        template().text(InlineTools.apply(toolFormat(), chat), asked);
         return asked.isAsked();
     }
 
@@ -104,54 +108,141 @@ public final class Prompts {
 
     /** What the model sees of a problem, as text. */
     public String text(Problem problem) {
-        return isChat(problem) ? template().text(chat(problem), clock) : problem.prompt();
+        return isChat(problem) ? render(chat(problem)) : problem.prompt();
     }
 
-    /** A problem with a reply, of which only the reply is said. */
+    /** Returns a problem and its completion as passages, of which only the completion is trained. */
     public List<Passage> reply(Problem problem, String text) {
-        return isChat(problem) ? turns(problem, text).fromLast() : plain(problem, text);
+        if (!isChat(problem)) {
+            return plain(problem, text);
+        }
+        ArrayNode completion = completion(problem, text);
+        ObjectNode chat = chat(problem, completion);
+        int first = chat.path(MESSAGES).size() - completion.size();
+        return trained(chat, message -> message >= first);
     }
 
-    /** A problem with a reply, of which all is said that the assistant said in the conversation. */
+    /**
+     * Returns an SFT example as passages: every assistant turn is trained, unless its weight is 0 or
+     * {@link ReservedExtra#TRAINED} excludes it.
+     *
+     * @throws RunException if no turn is left
+     */
     public List<Passage> conversation(Problem problem, String text) {
-        return isChat(problem) ? turns(problem, text).from(0) : plain(problem, text);
+        if (trains(problem, ReservedExtra.WHOLE_TEXT)) {
+            int[] document = ended(tokens(problem));
+            return List.of(
+                    new Passage(Arrays.copyOf(document, 1), false),
+                    new Passage(Arrays.copyOfRange(document, 1, document.length), true));
+        }
+        if (!isChat(problem)) {
+            return plain(problem, text);
+        }
+        ArrayNode completion = completion(problem, text);
+        ObjectNode chat = chat(problem, completion);
+        JsonNode messages = chat.path(MESSAGES);
+        int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
+        return trained(chat, message -> message >= first && !Messages.isMasked(messages.get(message)));
     }
 
-    private Turns turns(Problem problem, String text) {
-        ObjectNode chat = chat(problem);
-        chat.withArray(MESSAGES).add(said(problem, text));
-        return new Turns(tokenizer, part -> template().text(part, clock), chat);
+    private List<Passage> trained(ObjectNode chat, IntPredicate messages) {
+        List<Passage> passages = new Turns(tokenizer, this::render, chat).passages(messages);
+        if (passages.isEmpty()) {
+            throw RunException.input(
+                    "Cannot train on the conversation: it has no assistant turn with a weight above 0");
+        }
+        return passages;
     }
 
-    /** The problem's own message if it is the one that has this text: it may also think, or call tools. */
-    private static ObjectNode said(Problem problem, String text) {
-        return Json.tree(problem.extra().getOrDefault(REPLY, "{}"), REPLY) instanceof ObjectNode own
-                        && own.has("role")
-                        && own.path("content").asText("").equals(text)
-                ? own
-                : message("assistant", text);
+    /**
+     * Validates a problem's conversation and the completions stored with it.
+     *
+     * @throws RunException if a weight or tool call is malformed, or the chat template omits a tool call or result
+     */
+    public void validate(Problem problem) {
+        for (ObjectNode chat : storedChats(problem)) {
+            Messages.validate(chat.path(MESSAGES));
+            TemplateProbe.requireToolTurns(chat, this::render);
+        }
     }
 
-    /** A plain reply ends with the tokenizer's own end of sequence. */
+    /** Describes the parts of a valid problem that the chat template omits, each with a remedy. */
+    public List<String> omitted(Problem problem) {
+        return storedChats(problem).stream()
+                .flatMap(chat -> TemplateProbe.omittedContext(chat, this::render).stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<ObjectNode> storedChats(Problem problem) {
+        return Stream.of(REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
+                .map(key -> stored(problem, key))
+                .distinct()
+                .filter(completion -> isChat(problem))
+                .map(completion -> chat(problem, completion).put(GENERATION, completion.isEmpty()))
+                .toList();
+    }
+
+    /** The stored messages if they end with this text, as they may hold reasoning or tool calls too. */
+    private static ArrayNode completion(Problem problem, String text) {
+        ArrayNode stored = stored(problem, REPLY);
+        JsonNode last = stored.path(stored.size() - 1);
+        String content = last.path("content").asText("");
+        return last.has("role") && (content.equals(text) || (content.isBlank() && text.isEmpty()))
+                ? stored
+                : stored.arrayNode().add(message("assistant", text));
+    }
+
+    private static ArrayNode stored(Problem problem, String key) {
+        JsonNode stored = ReservedExtra.json(problem, key);
+        ArrayNode messages = stored instanceof ArrayNode list ? list : JsonNodeFactory.instance.arrayNode();
+        return stored.isObject() ? messages.add(stored) : messages;
+    }
+
     private List<Passage> plain(Problem problem, String text) {
-        int[] said = tokenizer.encode(text);
-        int[] ended = Arrays.copyOf(said, said.length + 1);
-        ended[said.length] = tokenizer.endOfSequence();
-        return List.of(new Passage(tokens(problem), false), new Passage(ended, true));
+        return List.of(new Passage(tokens(problem), false), new Passage(ended(tokenizer.encode(text)), true));
+    }
+
+    /** Appends EOS unless it is there already. */
+    private int[] ended(int[] tokens) {
+        if (tokens.length > 0 && tokens[tokens.length - 1] == tokenizer.endOfSequence()) {
+            return tokens;
+        }
+        int[] ended = Arrays.copyOf(tokens, tokens.length + 1);
+        ended[tokens.length] = tokenizer.endOfSequence();
+        return ended;
+    }
+
+    private static boolean trains(Problem problem, String part) {
+        return part.equals(problem.extra().get(ReservedExtra.TRAINED));
     }
 
     private boolean isChat(Problem problem) {
-        return settings.isPresent() || !problem.chat().isEmpty();
+        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT) || trains(problem, ReservedExtra.CONTINUATION);
+        return !isRaw && (settings.isPresent() || !problem.chat().isEmpty());
+    }
+
+    private String render(ObjectNode chat) {
+        return template().text(InlineTools.apply(toolFormat(), chat), clock);
+    }
+
+    private ToolFormat toolFormat() {
+        return settings.map(PromptRecipe.Chat::toolFormat).orElse(ToolFormat.TEMPLATE);
     }
 
     /** A problem as its template reads it, up to where the model goes on. */
     private ObjectNode chat(Problem problem) {
+        return chat(problem, JsonNodeFactory.instance.arrayNode());
+    }
+
+    private ObjectNode chat(Problem problem, ArrayNode completion) {
         ObjectNode chat = problem.chat().isEmpty() ? asked(problem.prompt()) : parsed(problem.chat());
         settings.filter(recipe -> !recipe.system().isEmpty() && !beginsWithSystem(chat))
                 .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, message("system", recipe.system())));
         variables.forEach((name, value) -> put(chat, name, value));
         put(chat, GENERATION, JsonNodeFactory.instance.booleanNode(true));
-        return chat;
+        chat.withArray(MESSAGES).addAll(completion);
+        return ToolCalls.normalize(chat, this::render);
     }
 
     private static void put(ObjectNode chat, String name, JsonNode value) {

@@ -166,8 +166,17 @@ public final class Tokenizer implements AutoCloseable {
 
     /** Text of token ids, special tokens left out. */
     public String decode(int[] tokens) {
+        return decode(tokens, true);
+    }
+
+    /** Returns the text of token ids, special tokens included. */
+    public String decodeVerbatim(int[] tokens) {
+        return decode(tokens, false);
+    }
+
+    private String decode(int[] tokens, boolean skipSpecial) {
         try {
-            return tokenizer.decode(Arrays.stream(tokens).asLongStream().toArray(), true);
+            return tokenizer.decode(Arrays.stream(tokens).asLongStream().toArray(), skipSpecial);
         } finally {
             Reference.reachabilityFence(this);
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.waggle.common.failure.RunException;
 
 /**
@@ -32,16 +33,16 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     /**
      * The conversation in passages, of which the first is given.
      *
-     * @param first number of the first message that may count as said, from 0
+     * @param trained selects the assistant messages that count in the loss, by index from 0
      * @throws RunException if it can't be told where the template writes a message
      */
-    List<Passage> from(int first) {
+    List<Passage> passages(IntPredicate trained) {
         JsonNode messages = chat.path(MESSAGES);
         String whole = upTo(messages.size(), false);
         List<Passage> passages = new ArrayList<>();
         int done = 0;
-        for (int i = first; i < messages.size(); i++) {
-            if (messages.path(i).path("role").asText().equals("assistant")) {
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.path(i).path("role").asText().equals("assistant") && trained.test(i)) {
                 Turn turn = turn(whole, i);
                 if (turn.begin() < done || turn.end() < turn.begin()) {
                     throw untold(i);
@@ -52,11 +53,6 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
             }
         }
         return passages;
-    }
-
-    /** As {@link #from}, with only the reply at the end as said. */
-    List<Passage> fromLast() {
-        return from(chat.path(MESSAGES).size() - 1);
     }
 
     /** What a template writes behind the end of a turn, such as a line break, is nothing that the model says. */

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** A group as rewards outside of this JVM see it: {@code prompts}, {@code completions}, and a list for each column. */
 final class Columns {
@@ -32,7 +32,7 @@ final class Columns {
         ObjectNode columns = JsonNodeFactory.instance.objectNode();
         names.forEach(name -> fill(columns, name, group, completion -> null));
         group.problem().extra().forEach((name, value) -> {
-            if (!name.equals(Prompts.REPLY)) {
+            if (!ReservedExtra.KEYS.contains(name)) {
                 fill(columns, name, group, completion -> value);
             }
         });

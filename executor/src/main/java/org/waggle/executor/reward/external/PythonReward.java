@@ -50,6 +50,11 @@ public record PythonReward(
     }
 
     @Override
+    public boolean takesSourceColumns() {
+        return true;
+    }
+
+    @Override
     public Scores score(Group group, StepContext context) {
         String reply = PythonCalls.of(this)
                 .call(Columns.of(group, context.optionalColumns()).toString());

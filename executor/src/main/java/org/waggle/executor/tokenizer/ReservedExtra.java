@@ -1,0 +1,62 @@
+package org.waggle.executor.tokenizer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.waggle.common.data.Problem;
+
+/** Keys of a problem's {@code extra} that carry parts of a dataset row to the executors and are not columns. */
+public final class ReservedExtra {
+    /**
+     * The completion as a JSON message or list of messages, if it has more than text: tool calls, reasoning, a weight.
+     */
+    public static final String REPLY = "whole-reply";
+
+    /** The chosen completion of a pair, in the form of {@link #REPLY}. */
+    public static final String CHOSEN = "whole-chosen";
+
+    /** The rejected completion of a pair, in the form of {@link #REPLY}. */
+    public static final String REJECTED = "whole-rejected";
+
+    /**
+     * Present if the completions of a pair include what the chat template writes after the end-of-turn token, as in
+     * TRL. It is stored with the row so that a run resumed from an older snapshot keeps its tokens.
+     */
+    public static final String TEMPLATE_TAIL = "template-tail";
+
+    /** Which part of the row is trained; without it, SFT trains every assistant turn. */
+    public static final String TRAINED = "trained-part";
+
+    /** Value of {@link #TRAINED}: assistant turns in the prompt are masked. */
+    public static final String COMPLETION_ONLY = "completion";
+
+    /** Value of {@link #TRAINED}: the prompt is a document that is trained on whole, without a chat template. */
+    public static final String WHOLE_TEXT = "text";
+
+    /** Value of {@link #TRAINED}: completions continue the prompt as plain text, without a chat template. */
+    public static final String CONTINUATION = "continuation";
+
+    /** The steps of a completion as a JSON list of strings. */
+    public static final String STEPS = "completion-steps";
+
+    /** The row's columns as a JSON object, with their original names and types. */
+    public static final String COLUMNS = "source-columns";
+
+    /** All reserved keys. */
+    public static final Set<String> KEYS = Set.of(REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, STEPS, COLUMNS);
+
+    private ReservedExtra() {}
+
+    /** Returns the JSON value of a key, or a missing node. */
+    public static JsonNode json(Problem problem, String key) {
+        return Json.tree(problem.extra().getOrDefault(key, ""), key);
+    }
+
+    /** Returns the problem with one side of its pair, {@link #CHOSEN} or {@link #REJECTED}, as its {@link #REPLY}. */
+    public static Problem side(Problem problem, String key) {
+        Map<String, String> extra = new TreeMap<>(problem.extra());
+        extra.compute(REPLY, (name, reply) -> problem.extra().get(key));
+        return new Problem(problem.id(), problem.prompt(), problem.chat(), problem.answer(), extra);
+    }
+}
