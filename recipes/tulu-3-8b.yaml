@@ -36,11 +36,14 @@ phases:
   - type: dpo-norm
     task:
       type: query
-      sql: >-
-        SELECT prompt,
-          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 10 AND completion <> '') AS chosen,
-          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 0 AND completion <> '') AS rejected
-        FROM rollouts GROUP BY prompt HAVING chosen IS NOT NULL AND rejected IS NOT NULL
+      sql: |-
+        SELECT prompt, chat,
+          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 10) AS chosen,
+          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 0) AS rejected
+        FROM rollouts
+        WHERE completion RLIKE r'\S' AND stop_reason <> 'length'
+        GROUP BY prompt, chat
+        HAVING chosen IS NOT NULL AND rejected IS NOT NULL
       columns: {prompt: prompt, chosen: chosen, rejected: rejected}
       max-tokens: 2048
     steps: 30

@@ -32,11 +32,14 @@ phases:
     name: pairs
     task:
       type: query
-      sql: >-
-        SELECT prompt,
+      sql: |-
+        SELECT prompt, chat,
           min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 1) AS chosen,
-          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 0 AND completion <> '') AS rejected
-        FROM rollouts GROUP BY prompt HAVING chosen IS NOT NULL AND rejected IS NOT NULL
+          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 0) AS rejected
+        FROM rollouts
+        WHERE completion RLIKE r'\S' AND stop_reason <> 'length'
+        GROUP BY prompt, chat
+        HAVING chosen IS NOT NULL AND rejected IS NOT NULL
       columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     steps: 100
     optimizer: {learning-rate: 1e-4, beta2: 0.95, weight-decay: 1e-4, schedule: {shape: linear, warm-up: 10}}

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -53,7 +54,7 @@ class RolloutPairsIT {
         String said = IntStream.of(heads)
                 .mapToObj(head -> String.valueOf(head * LN3))
                 .collect(Collectors.joining(", ", "[", "]"));
-        return "SELECT 'r' AS run, 7 AS step, 'sample' AS phase, '%s' AS group_id, %d AS sample, '%1$s?' AS prompt, '' AS answer, '%s' AS completion, %sD AS reward, map('judge/a', 'It says [1].', 'judge/b', '%s') AS extra"
+        return "SELECT 'r' AS run, 7 AS step, 'sample' AS phase, '%s' AS group_id, %d AS sample, '%1$s?' AS prompt, '%1$s' AS problem_id, '' AS chat, 'end_of_sequence' AS stop_reason, '' AS answer, '%s' AS completion, %sD AS reward, map('judge/a', 'It says [1].', 'judge/b', '%s') AS extra"
                 .formatted(group, sample, text, reward, said);
     }
 
@@ -173,13 +174,14 @@ class RolloutPairsIT {
                 pair("unsure", 1, 1, -1),
                 pair("disputed", 2, 2, -2),
                 pair("outvoted", 1, -1, -1),
+                pair("truncated", 1, 1, 1).replaceFirst("end_of_sequence", "length"),
                 pair("alike", 1, 1, 1).replace("0.0D AS", "1.0D AS"),
                 pair("before", 1, 1, 1).replace("7 AS step, 'sample'", "6 AS step, 'other'"));
         assertThat(pairs)
-                .extracting(pair -> pair.getString(0) + pair.getString(1) + pair.getString(2))
+                .extracting(pair -> pair.getString(0) + pair.getString(2) + pair.getString(3))
                 .containsExactly("agreed?goodbad", "doubted?goodbad");
-        assertThat(pairs.get(0).getDouble(3)).isCloseTo(1, within(1e-9));
-        assertThat(pairs.get(1).getDouble(3)).isCloseTo(1 - 0.069219 / (2 * Math.log(2)), within(1e-6));
+        assertThat(pairs.get(0).getDouble(4)).isCloseTo(1, within(1e-9));
+        assertThat(pairs.get(1).getDouble(4)).isCloseTo(1 - 0.069219 / (2 * Math.log(2)), within(1e-6));
     }
 
     @Test
@@ -219,8 +221,23 @@ class RolloutPairsIT {
                 drawn(4, 0, "dddd"),
                 drawn(4, 1, "dddd"));
         assertThat(triples)
-                .extracting(triple -> triple.mkString(" "))
+                .extracting(triple -> String.join(" ", triple.getString(0), triple.getString(2), triple.getString(3)))
                 .containsExactly(
                         "q=aaaa\nq= aaab bbbb", "q=aaaa\nq= aaab dddd", "q=bbbb\nq= bbba aaaa", "q=bbbb\nq= bbba dddd");
+    }
+
+    @Test
+    void conversationsThatEndAlikeStayApartAndTruncatedCompletionsStayOut() {
+        String[] rows = Stream.of("one", "two")
+                .map(chat -> (pair(chat) + " UNION ALL "
+                                + row(chat, 2, "cut", 9).replace("end_of_sequence", "length"))
+                        .replace(chat + "?", "Add one.")
+                        .replace("'' AS chat", "'%s' AS chat".formatted(chat)))
+                .toArray(String[]::new);
+        String finished =
+                "SELECT prompt, chat, chosen, rejected FROM rollout_pairs WHERE chosen_stop_reason <> 'length' ORDER BY chat";
+        for (String sql : List.of(sql("self-rewarding"), sql("temporal-self-rewarding"), finished)) {
+            assertThat(asked(sql, rows)).as(sql).hasToString("[[Add one.,one,good,bad], [Add one.,two,good,bad]]");
+        }
     }
 }

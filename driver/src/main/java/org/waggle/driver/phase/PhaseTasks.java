@@ -3,6 +3,8 @@ package org.waggle.driver.phase;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
@@ -21,6 +23,7 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
+import org.waggle.executor.task.RowTask;
 
 /**
  * Opens the tasks that phases have of their own. Their rows are read when the phase begins, and kept in the run's
@@ -57,7 +60,11 @@ public record PhaseTasks(
         try {
             return phase.replays()
                     ? recorded(phase, Query.over(rollouts, query.sql()))
-                    : opened(phase, DerivedTask.withSource(phase.task(), query.over(rollouts)));
+                    : opened(
+                            phase,
+                            DerivedTask.withSource(
+                                    phase.task(),
+                                    withChat(phase, query, rollouts).over(rollouts)));
         } catch (RunException e) {
             throw new RunException(
                     e.kind(),
@@ -66,11 +73,31 @@ public record PhaseTasks(
         }
     }
 
+    /** A selected {@code chat} column counts without being listed in {@code columns}; a forgotten one gets a hint. */
+    private Query withChat(PhaseRecipe phase, Query query, String rollouts) {
+        if (!query.columns().containsKey(RowTask.PROMPT)
+                || query.columns().containsKey(RowTask.CHAT)
+                || Datasets.areAt(storage, folder.dataOfPhase(phase.name()))) {
+            return query;
+        }
+        if (List.of(rows(Query.over(rollouts, query.sql())).columns()).contains(RowTask.CHAT)) {
+            return query.withChat();
+        }
+        if (!rows(rollouts).where("chat <> ''").isEmpty()) {
+            told.accept(
+                    "hint: the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
+                            .formatted(phase.name()));
+        }
+        return query;
+    }
+
+    private static Dataset<Row> rows(String sql) {
+        return TableLook.rows(SparkSession.builder().getOrCreate(), "of the query", sql);
+    }
+
     private Task recorded(PhaseRecipe phase, String sql) {
         RecordedSamples samples = RecordedSamples.of(
-                TableLook.rows(SparkSession.builder().getOrCreate(), "of the query", sql),
-                folder.dataOfPhase(phase.name()),
-                context.specs().get(0));
+                rows(sql), folder.dataOfPhase(phase.name()), context.specs().get(0));
         told.accept("data: recorded completions of %,d problems".formatted(samples.groups()));
         return new RecordedTask(samples);
     }

@@ -17,6 +17,11 @@ public interface DerivedTask extends Task {
         return Set.of();
     }
 
+    /** Whether phases and rewards read the other task's completions, answers and columns through this one. */
+    default boolean keepsColumns() {
+        return false;
+    }
+
     /** This one over another than it has. */
     DerivedTask over(Task other);
 

@@ -13,7 +13,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.composer.DirectionalSum;
 
@@ -27,7 +27,7 @@ import org.waggle.executor.composer.DirectionalSum;
  */
 @Doc("Another task's problems, each asked with a weight for two rewards that the prompt says (composer directional).")
 public record DirectedTask(
-        @Doc("The other task, which makes its problems itself and asks in plain text.")
+        @Doc("The other task, such as a dataset; in a conversation the last user message gets the direction.")
         Task task,
 
         @Doc("Names of the two rewards; at 0 degrees only the first counts, at 90 only the second.")
@@ -43,14 +43,11 @@ public record DirectedTask(
         @Doc(
                 "The question, with {prompt} for the other task's and {direction} for a text such as correct*87 + brief*50.")
         String prompt)
-        implements Task {
+        implements DerivedTask {
     /** Checks every range. */
     public DirectedTask {
         Check.that(
-                !(task instanceof RowTask) && !(task instanceof DirectedTask),
-                "task",
-                task.getClass().getSimpleName(),
-                "must make its problems itself, and have no direction yet");
+                !(task instanceof DirectedTask), "task", task.getClass().getSimpleName(), "must have no direction yet");
         rewards = List.copyOf(rewards);
         Check.that(rewards.size() == 2 && !rewards.get(0).equals(rewards.get(1)), "rewards", rewards, "must be two");
         Check.that(from >= -180 && from <= to && to <= 180, "from", from, "must be from -180 to at most to " + to);
@@ -71,11 +68,6 @@ public record DirectedTask(
     }
 
     private Problem directed(Problem problem, int degrees) {
-        if (!problem.chat().isEmpty()) {
-            throw RunException.input(
-                    "Invalid task: problem %s is a chat (must be plain text, to which the task directional adds)",
-                    problem.id());
-        }
         double first = Math.cos(Math.toRadians(degrees));
         double second = Math.sin(Math.toRadians(degrees));
         Map<String, String> extra = new HashMap<>(problem.extra());
@@ -83,12 +75,26 @@ public record DirectedTask(
         extra.put(DirectionalSum.column(rewards.get(1)), Double.toString(second));
         String direction = "%s*%d + %s*%d"
                 .formatted(rewards.get(0), Math.round(100 * first), rewards.get(1), Math.round(100 * second));
-        return new Problem(
-                problem.id() + " at " + degrees,
-                new PromptTemplate(prompt)
-                        .filled(new TreeMap<>(Map.of("direction", direction, "prompt", problem.prompt()))),
-                problem.answer(),
-                extra);
+        String question = new PromptTemplate(prompt)
+                .filled(new TreeMap<>(Map.of("direction", direction, "prompt", problem.prompt())));
+        return Rephrased.of(
+                new Problem(problem.id() + " at " + degrees, problem.prompt(), problem.chat(), problem.answer(), extra),
+                question);
+    }
+
+    @Override
+    public TrainingSignal signal() {
+        return TrainingSignal.REWARDS;
+    }
+
+    @Override
+    public boolean keepsColumns() {
+        return true;
+    }
+
+    @Override
+    public DerivedTask over(Task other) {
+        return new DirectedTask(other, rewards, from, to, prompt);
     }
 
     @Override

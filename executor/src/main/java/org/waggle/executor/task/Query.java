@@ -13,7 +13,7 @@ import org.waggle.common.failure.Check;
 @Doc(
         "Problems, demonstrations or pairs that a phase takes from the samples of those before it: the table rollouts. Read once when the phase begins.")
 public record Query(
-        @Doc("A query in Spark's SQL, such as SELECT prompt, completion FROM rollouts WHERE reward = 1.")
+        @Doc("A query in Spark's SQL, such as SELECT prompt, chat, completion FROM rollouts WHERE reward = 1.")
         String sql,
 
         @Auto(Choice.COLUMNS) @Doc(RowTask.COLUMNS) Map<String, String> columns,
@@ -41,6 +41,13 @@ public record Query(
      */
     public Table over(String rollouts) {
         return new Table("", over(rollouts, sql), columns, extract, new HeldOut.Share(0), maxTokens, tooLong, invalid);
+    }
+
+    /** Returns this query reading its result's column {@code chat} as the conversation around the prompt. */
+    public Query withChat() {
+        Map<String, String> roles = new TreeMap<>(columns);
+        roles.put(CHAT, CHAT);
+        return new Query(sql, roles, extract, maxTokens, tooLong, invalid);
     }
 
     /** A query in which {@code rollouts} is what another gives, and {@code rollout_pairs} the pairs of it. */

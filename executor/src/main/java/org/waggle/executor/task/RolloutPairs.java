@@ -18,7 +18,8 @@ public final class RolloutPairs {
     /** The query that gives it, over the table {@code rollouts}. */
     public static final String SQL = """
             WITH replies AS (
-              SELECT run, step, phase, group_id, sample, prompt, answer, completion, reward, extra['label'] AS label,
+              SELECT run, step, phase, group_id, sample, problem_id, prompt, chat, answer, completion, stop_reason,
+                reward, extra['label'] AS label,
                 get(filter(
                     transform(map_values(map_filter(extra, (name, words) -> startswith(name, 'judge/'))),
                         words -> from_json(words, 'array<double>')),
@@ -33,7 +34,8 @@ public final class RolloutPairs {
               SELECT a.run, a.step, a.phase, a.group_id, a.prompt, a.answer, a.completion AS chosen,
                 b.completion AS rejected, a.label IS NOT NULL AS labelled, a.reward - b.reward AS margin,
                 greatest(least(a.rank, a.size + 1 - a.rank), least(b.rank, b.size + 1 - b.rank)) AS depth,
-                zip_with(a.heads, b.heads, (x, y) -> x - y) AS margins
+                zip_with(a.heads, b.heads, (x, y) -> x - y) AS margins,
+                a.problem_id, a.chat, a.stop_reason AS chosen_stop_reason, b.stop_reason AS rejected_stop_reason
               FROM ranked a JOIN ranked b ON a.run = b.run AND a.group_id = b.group_id AND a.rank < b.rank),
             likely AS (
               SELECT *, transform(margins, x -> greatest(1e-6D, least(1 - 1e-6D, 1 / (1 + exp(-x))))) AS likely
@@ -42,12 +44,13 @@ public final class RolloutPairs {
               SELECT *, transform(concat(likely, array(aggregate(likely, 0D, (sum, p) -> sum + p) / array_size(likely))),
                   p -> -p * ln(p) - (1 - p) * ln(1 - p)) AS entropies
               FROM likely)
-            SELECT * EXCEPT (margins, likely, entropies),
+            SELECT * EXCEPT (margins, likely, entropies, problem_id, chat, chosen_stop_reason, rejected_stop_reason),
               array_size(filter(margins, x -> x > 0)) / array_size(margins) AS agreement,
               abs(element_at(entropies, -1) - aggregate(slice(entropies, 1, array_size(margins)), 0D, (sum, h) -> sum + h)
                   / array_size(margins)) AS bald,
               aggregate(margins, 0D, (sum, x) -> sum + aggregate(margins, 0D, (of, y) -> of + abs(x - y)))
-                  / (array_size(margins) * (array_size(margins) - 1)) AS disagreement
+                  / (array_size(margins) * (array_size(margins) - 1)) AS disagreement,
+              problem_id, chat, chosen_stop_reason, rejected_stop_reason
             FROM entropies
             """;
 

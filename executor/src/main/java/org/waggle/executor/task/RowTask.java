@@ -30,6 +30,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with the functions that a conversation may call. */
     String TOOLS = "tools";
 
+    /** Column with the conversation around {@link #PROMPT}, as the rollouts table stores it; empty for plain text. */
+    String CHAT = "chat";
+
     /** Column with the reference answer. */
     String ANSWER = "answer";
 

@@ -74,6 +74,6 @@ class DirectedTaskTest {
         assertThatThrownBy(() -> new DirectedTask(SUMS, List.of("correct"), 0, 1, "{prompt} {direction}"))
                 .hasMessage("Invalid rewards: [correct] (must be two)");
         assertThatThrownBy(() -> new DirectedTask(task(0, 1), List.of("a", "b"), 0, 1, "{prompt} {direction}"))
-                .hasMessage("Invalid task: DirectedTask (must make its problems itself, and have no direction yet)");
+                .hasMessage("Invalid task: DirectedTask (must have no direction yet)");
     }
 }

@@ -41,7 +41,8 @@ public record RowProblem(RowTask settings) implements Serializable {
         Map<String, String> extra = extra(row);
         String answer = answer(row);
         if (!isChat) {
-            return plain(extracted(RowTask.PROMPT, Values.text(row, column(RowTask.PROMPT))), answer, extra);
+            return ChatColumn.restored(plain(
+                    extracted(RowTask.PROMPT, Values.text(row, column(RowTask.PROMPT))), answer, extra));
         }
         ArrayNode messages = Messages.of(row, column(RowTask.MESSAGES));
         takeReply(messages, extra);

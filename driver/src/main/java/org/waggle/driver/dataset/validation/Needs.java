@@ -98,6 +98,9 @@ public record Needs(
 
     /** What a task needs of the rows that it makes its problems of, if these are needed of it. */
     public Needs of(DerivedTask task) {
+        if (task.keepsColumns()) {
+            return task.task() instanceof DerivedTask inner ? of(inner) : this;
+        }
         SortedMap<String, String> columns = new TreeMap<>();
         task.columns().forEach(column -> columns.put(column, "judge"));
         return of(Set.of(task.signal()), columns, new TreeMap<>()).beside(measured);
@@ -111,7 +114,8 @@ public record Needs(
 
     /** Names of columns that go to the rewards. */
     private static Set<String> named(Stream<Task> tasks) {
-        return tasks.flatMap(task -> task instanceof RowTask data ? data.columns().keySet().stream() : Stream.empty())
+        return tasks.map(DerivedTask::source)
+                .flatMap(task -> task instanceof RowTask data ? data.columns().keySet().stream() : Stream.empty())
                 .filter(name -> !READ_HERE.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -104,7 +104,7 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
         SortedSet<String> absent = new TreeSet<>();
         for (Map.Entry<String, String> column : settings.columns().entrySet()) {
             boolean isThere = switch (column.getKey()) {
-                case RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS -> true;
+                case RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.CHAT -> true;
                 case RowTask.ANSWER ->
                     !problem.answer().isEmpty()
                             || Values.optional(row, column.getValue()).isPresent();

@@ -7,4 +7,7 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
-    sql: SELECT * FROM rollout_pairs WHERE labelled AND disagreement > 0.5 ORDER BY prompt, chosen, rejected
+    sql: |-
+      SELECT * FROM rollout_pairs
+      WHERE labelled AND disagreement > 0.5
+      ORDER BY prompt, chat, chosen, rejected

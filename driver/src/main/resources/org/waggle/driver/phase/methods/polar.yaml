@@ -8,11 +8,15 @@ keys:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     invalid: drop
-    sql: >-
-      WITH drawn AS (SELECT * FROM rollouts WHERE extra['label'] IS NULL)
-      SELECT concat(a.prompt, a.completion, '\n', a.prompt) AS prompt, b.completion AS chosen, c.completion AS rejected
-      FROM drawn a JOIN drawn b ON b.run = a.run AND b.group_id = a.group_id AND b.sample = a.sample + 1
-      JOIN drawn c ON c.prompt = a.prompt AND c.sample = a.sample AND (c.run, c.node, c.policy_version) <> (a.run, a.node, a.policy_version)
-      WHERE a.sample % 2 = 0 AND a.completion <> b.completion AND a.completion <> c.completion AND b.completion <> c.completion
-      AND abs(length(b.completion) - length(c.completion)) <= 0.2 * length(b.completion)
-      ORDER BY prompt, chosen, rejected
+    sql: |-
+      WITH sampled AS (SELECT * FROM rollouts WHERE extra['label'] IS NULL)
+      SELECT concat(a.prompt, a.completion, '\n', a.prompt) AS prompt, a.chat,
+        b.completion AS chosen, c.completion AS rejected
+      FROM sampled a
+      JOIN sampled b ON b.run = a.run AND b.group_id = a.group_id AND b.sample = a.sample + 1
+      JOIN sampled c ON c.prompt = a.prompt AND c.chat = a.chat AND c.sample = a.sample
+        AND (c.run, c.node, c.policy_version) <> (a.run, a.node, a.policy_version)
+      WHERE a.sample % 2 = 0
+        AND a.completion <> b.completion AND a.completion <> c.completion AND b.completion <> c.completion
+        AND abs(length(b.completion) - length(c.completion)) <= 0.2 * length(b.completion)
+      ORDER BY prompt, chat, chosen, rejected

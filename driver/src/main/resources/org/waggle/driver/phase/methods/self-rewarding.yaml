@@ -5,8 +5,14 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
-    sql: >-
-      SELECT prompt, max_by(completion, (reward, -sample)) AS chosen, min_by(completion, (reward, sample)) AS rejected
-      FROM rollouts WHERE completion <> '' AND NOT isnan(reward) AND phase = (SELECT max_by(phase, step) FROM rollouts)
-      GROUP BY prompt HAVING max(reward) > min(reward) ORDER BY prompt
+    sql: |-
+      SELECT prompt, chat,
+        max_by(completion, (reward, -sample)) AS chosen,
+        min_by(completion, (reward, sample)) AS rejected
+      FROM rollouts
+      WHERE phase = (SELECT max_by(phase, step) FROM rollouts)
+        AND completion RLIKE r'\S' AND stop_reason <> 'length' AND NOT isnan(reward)
+      GROUP BY prompt, chat
+      HAVING max(reward) > min(reward)
+      ORDER BY prompt, chat
   optimizer: {learning-rate: 5e-7, schedule: {shape: cosine, warm-up: 10}}

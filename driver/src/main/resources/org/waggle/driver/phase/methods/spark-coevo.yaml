@@ -10,8 +10,12 @@ keys:
     task:
       type: query
       columns: {prompt: prompt, completion: completion, label: label}
-      sql: >-
-        WITH latest AS (SELECT *, reward >= 1 AS label FROM rollouts
-        WHERE phase = (SELECT max_by(phase, step) FROM rollouts WHERE rewards['right'] IS NULL) AND trim(completion) <> '')
-        SELECT any_value(prompt) AS prompt, min_by(completion, sample) AS completion, label FROM latest
-        GROUP BY group_id, label ORDER BY prompt, completion
+      sql: |-
+        WITH latest AS (
+          SELECT *, reward >= 1 AS label FROM rollouts
+          WHERE phase = (SELECT max_by(phase, step) FROM rollouts WHERE rewards['right'] IS NULL)
+            AND completion RLIKE r'\S' AND NOT isnan(reward))
+        SELECT prompt, chat, min_by(completion, sample) AS completion, label
+        FROM latest
+        GROUP BY group_id, prompt, chat, label
+        ORDER BY prompt, chat, completion

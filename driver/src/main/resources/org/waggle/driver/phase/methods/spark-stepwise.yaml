@@ -5,6 +5,8 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, completion: completion, label: label}
-    sql: >-
-      SELECT prompt, completion, transform(step_rewards['votes'], vote -> vote > 0.5) AS label FROM rollouts
-      WHERE size(step_rewards['votes']) > 0 AND trim(completion) <> '' ORDER BY prompt, completion
+    sql: |-
+      SELECT prompt, chat, completion, transform(step_rewards['votes'], vote -> vote > 0.5) AS label
+      FROM rollouts
+      WHERE size(step_rewards['votes']) > 0 AND completion RLIKE r'\S'
+      ORDER BY prompt, chat, completion

@@ -5,13 +5,21 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
-    sql: >-
-      WITH times AS (SELECT min_by(phase, step) AS past, max_by(phase, step) FILTER (WHERE phase NOT LIKE 'future%') AS present,
-      max(step) FILTER (WHERE phase NOT LIKE 'future%') AS now FROM rollouts),
-      replies AS (SELECT *, phase = past AS is_past, phase = present AS is_present, step > now AS is_future FROM rollouts, times
-      WHERE completion <> '' AND NOT isnan(reward))
-      SELECT prompt, max_by(completion, (reward, is_present, -sample)) FILTER (WHERE is_present OR is_future) AS chosen,
-      min_by(completion, (reward, is_past, sample)) FILTER (WHERE is_present OR is_past) AS rejected
-      FROM replies GROUP BY prompt
-      HAVING max(reward) FILTER (WHERE is_present OR is_future) > min(reward) FILTER (WHERE is_present OR is_past) ORDER BY prompt
+    sql: |-
+      WITH times AS (
+        SELECT min_by(phase, step) AS past,
+          max_by(phase, step) FILTER (WHERE phase NOT LIKE 'future%') AS present,
+          max(step) FILTER (WHERE phase NOT LIKE 'future%') AS now
+        FROM rollouts),
+      finished AS (
+        SELECT *, phase = past AS is_past, phase = present AS is_present, step > now AS is_future
+        FROM rollouts, times
+        WHERE completion RLIKE r'\S' AND stop_reason <> 'length' AND NOT isnan(reward))
+      SELECT prompt, chat,
+        max_by(completion, (reward, is_present, -sample)) FILTER (WHERE is_present OR is_future) AS chosen,
+        min_by(completion, (reward, is_past, sample)) FILTER (WHERE is_present OR is_past) AS rejected
+      FROM finished
+      GROUP BY prompt, chat
+      HAVING max(reward) FILTER (WHERE is_present OR is_future) > min(reward) FILTER (WHERE is_present OR is_past)
+      ORDER BY prompt, chat
   optimizer: {learning-rate: 5e-7, schedule: {shape: cosine, warm-up: 10}}

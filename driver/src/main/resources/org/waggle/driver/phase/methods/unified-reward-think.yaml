@@ -6,8 +6,12 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, answer: answer}
-    sql: >-
-      SELECT any_value(prompt) AS prompt, any_value(answer) AS answer FROM rollouts
-      WHERE rewards['right'] IS NOT NULL GROUP BY group_id HAVING min(rewards['right']) < 1 ORDER BY prompt, answer
+    sql: |-
+      SELECT prompt, chat, answer
+      FROM rollouts
+      WHERE rewards['right'] IS NOT NULL
+      GROUP BY group_id, prompt, chat, answer
+      HAVING min(rewards['right']) < 1
+      ORDER BY prompt, chat, answer
   rewards: {right: verdict}
   objective: {kl-coefficient: 0.04}

@@ -7,8 +7,13 @@ keys:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected, chosen_probability: chosen_probability}
     invalid: drop
-    sql: >-
-      WITH agreed AS (SELECT * FROM rollout_pairs
-      WHERE phase = (SELECT max_by(phase, step) FROM rollouts) AND depth <= 2 AND margin > 0 AND agreement > 0.5)
-      SELECT prompt, chosen, rejected, 1 - bald / (2 * ln(2)) AS chosen_probability FROM agreed
-      WHERE bald <= (SELECT median(bald) FROM agreed) ORDER BY prompt, chosen, rejected
+    sql: |-
+      WITH agreed AS (
+        SELECT * FROM rollout_pairs
+        WHERE phase = (SELECT max_by(phase, step) FROM rollouts)
+          AND 'length' NOT IN (chosen_stop_reason, rejected_stop_reason)
+          AND depth <= 2 AND margin > 0 AND agreement > 0.5)
+      SELECT prompt, chat, chosen, rejected, 1 - bald / (2 * ln(2)) AS chosen_probability
+      FROM agreed
+      WHERE bald <= (SELECT median(bald) FROM agreed)
+      ORDER BY prompt, chat, chosen, rejected
