@@ -15,6 +15,8 @@ public enum Choice {
     FORMAT("by the names of the files"),
     /** What is in which column. */
     COLUMNS("by the names of the columns"),
+    /** Which rows of a dataset are held out. */
+    HELD_OUT("a folder's validation split, else its test split, else 0.05"),
     /** How a model is given prompts. */
     PROMPTS("chat if the model has a chat template, else plain"),
     /** Lanes of gradients and of rollouts. */

@@ -32,6 +32,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case WEIGHTS -> Optional.of(weights(key));
             case FORMAT -> path(key).map(path -> plain(around.format(path), key));
             case COLUMNS -> columns(key);
+            case HELD_OUT -> Optional.of(heldOut(key));
             case PROMPTS ->
                 path(key).map(path -> plain(around.checkpoint(path).hasChatTemplate() ? "chat" : "plain", key));
             case LANES -> Optional.of(plain(cluster().executors() * lanesOfAnExecutor(), key));
@@ -89,6 +90,16 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             roles.forEach((role, column) -> columns.put(role, text(column, key)));
             return new YamlNode.Mapping(columns, place(key));
         });
+    }
+
+    private YamlNode heldOut(Undecided key) {
+        Optional<String> folder = path(key).filter(path -> around.hasHeldOutSplit(path, said("format", key)));
+        if (folder.isEmpty()) {
+            return plain("0.05", key);
+        }
+        YamlNode.Mapping files = ShortForms.map("type", plain("files", key));
+        files.values().put("path", text(folder.get(), key));
+        return files;
     }
 
     private Map<String, String> columnsOfRows(String sql, Undecided key) {

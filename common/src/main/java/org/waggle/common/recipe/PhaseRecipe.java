@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Objective;
@@ -84,6 +85,13 @@ public interface PhaseRecipe extends Component {
 
     /** Steps between evaluations; the last step is always evaluated, and 0 evaluates only there. */
     int evaluateEvery();
+
+    /**
+     * Validates a training problem of a dataset while its rows are read.
+     *
+     * @throws org.waggle.common.failure.RunException if a step of this phase would fail on it
+     */
+    default void validate(Task task, Problem problem) {}
 
     /** Contradictions with the rest of the recipe, one sentence each. */
     default List<String> contradictions(Recipe recipe) {

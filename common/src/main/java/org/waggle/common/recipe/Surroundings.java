@@ -33,6 +33,11 @@ public interface Surroundings {
     /** What is in which column of such files: role to column. */
     Map<String, String> columns(String path, String format);
 
+    /** Whether the path is a folder with a validation or test split beside its training files. */
+    default boolean hasHeldOutSplit(String path, String format) {
+        return false;
+    }
+
     /** What is in which column of a table, or of a query; one of the two is empty. */
     Map<String, String> columnsOfTable(String name, String sql);
 
