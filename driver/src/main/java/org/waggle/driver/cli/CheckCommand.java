@@ -1,17 +1,21 @@
 package org.waggle.driver.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.run.DataCheck;
 import org.waggle.driver.run.RunPlan;
 import org.waggle.driver.run.RunSurroundings;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code waggle check}: reads a recipe and its data and says what it would do; trains nothing. */
@@ -20,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Reads and checks a recipe and its data; trains nothing.",
             "Prints the recipe as it is resolved, how what was left open is decided, and",
-            "what it would do."
+            "what it would do, with an example of each phase as the model sees it."
         })
 final class CheckCommand implements Callable<Integer> {
     @Mixin
@@ -39,10 +43,26 @@ final class CheckCommand implements Callable<Integer> {
             description = "Recipe to check: a file, or a path that Hadoop knows.")
     private @Nullable String recipe;
 
+    @Option(
+            names = "--examples",
+            paramLabel = "FILE",
+            description = "Writes the token ids and loss masks of each phase's first examples as JSON lines.")
+    private @Nullable Path examplesFile;
+
+    @Option(
+            names = "--example-count",
+            paramLabel = "N",
+            defaultValue = "8",
+            description = "Examples per phase for --examples (default: ${DEFAULT-VALUE}).")
+    private int exampleCount;
+
     @Override
     public Integer call() {
         if (recipe == null && !parts.areGiven()) {
             throw RunException.input("Invalid command: check takes a RECIPE, or --model, --data and --reward");
+        }
+        if (exampleCount < 1) {
+            throw RunException.input("Invalid --example-count: %d (must be >= 1)", exampleCount);
         }
         RunSurroundings around = spark.surroundings();
         Storage storage = around.storage();
@@ -56,17 +76,35 @@ final class CheckCommand implements Callable<Integer> {
         if (spark.isLocal()) {
             System.out.print(RunPlan.state(read, storage));
         }
-        if (DerivedTask.source(read.task()) instanceof RowTask) {
-            try (JavaSparkContext context = spark.open("check")) {
-                System.out.print(RunPlan.data(context, read));
-            }
-        } else {
-            System.out.print(RunPlan.hints(read, storage));
+        try (DataCheck data = new DataCheck(() -> spark.open("check"), storage, CheckCommand::comment)) {
+            write(data.read(read));
         }
         // Last, so that a recipe for a cluster can be read and its data tried on any machine.
         if (spark.isLocal()) {
             RunPlan.memory(read, storage).requireRoom(read);
         }
         return 0;
+    }
+
+    /** The output stays a valid recipe. */
+    private static void comment(String text) {
+        text.lines().forEach(line -> System.out.println("# " + line));
+    }
+
+    private void write(List<PhaseExamples> phases) {
+        if (examplesFile == null) {
+            return;
+        }
+        try {
+            Files.write(
+                    examplesFile,
+                    phases.stream()
+                            .flatMap(examples -> examples.json(exampleCount))
+                            .map(Object::toString)
+                            .toList());
+        } catch (IOException e) {
+            throw RunException.input(
+                    "Cannot write --examples %s (must be a writable file in an existing folder)", examplesFile);
+        }
     }
 }

@@ -87,6 +87,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     private Optional<Objection> objection(Use use) {
         List<Problem> problems = problems(use);
         return refused(vocabulary(), problems, place -> reader().tokens(problems.get(place)))
+                .or(() -> refused(use.key(), problems, place -> reader().validate(problems.get(place))))
                 .or(() -> refused(use.key(), problems, place -> use.taken().take(place, problems.get(place))));
     }
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.phase;
 
+import java.util.List;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
@@ -9,6 +10,7 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
 
 /** A phase as the training loop runs it: what a recipe says of it, and what it makes of the policies and the task. */
 public interface Phase extends PhaseRecipe {
@@ -28,6 +30,11 @@ public interface Phase extends PhaseRecipe {
      * @throws org.waggle.common.failure.RunException if the model can't take it
      */
     void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem);
+
+    /** Returns what the model sees of a training problem; the parameters are those of {@link #requireFits}. */
+    default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
+        return List.of(ExampleSequence.prompt(TokenizerCache.prompts(model).tokens(problem)));
+    }
 
     /** What runs a phase of a recipe. */
     static Phase of(PhaseRecipe recipe) {

@@ -49,7 +49,13 @@ public record PhaseTasks(
         RunContext judged = phase.rewards().isEmpty()
                 ? context
                 : context.with(judges.apply(context.recipe().with(phase.rewards())));
-        return phase.hasOwnTask() ? judged.with(opened(phase)) : judged;
+        if (!phase.hasOwnTask()) {
+            return judged;
+        }
+        Task task = opened(phase);
+        PhaseExamples.of(context.recipe(), phase, context.specs().get(0), task)
+                .ifPresent(examples -> examples.lines().forEach(told));
+        return judged.with(task);
     }
 
     private Task opened(PhaseRecipe phase) {
@@ -103,15 +109,21 @@ public record PhaseTasks(
     }
 
     private Task opened(PhaseRecipe phase, Task task) {
-        Task opened = Datasets.opened(
-                context.spark(),
-                task,
-                context.specs().get(0),
-                Needs.of(context.recipe(), phase),
-                folder.dataOfPhase(phase.name()),
-                told);
-        List<String> contradictions =
-                phase.contradictions(context.recipe().of(phase).with(opened));
+        return validated(
+                context.recipe(),
+                phase,
+                Datasets.opened(
+                        context.spark(),
+                        task,
+                        context.specs().get(0),
+                        Needs.of(context.recipe(), phase),
+                        folder.dataOfPhase(phase.name()),
+                        told));
+    }
+
+    /** Returns a phase's opened task, or throws a {@link RunException} if the phase cannot train on it. */
+    public static Task validated(Recipe recipe, PhaseRecipe phase, Task opened) {
+        List<String> contradictions = phase.contradictions(recipe.of(phase).with(opened));
         if (!contradictions.isEmpty()) {
             throw new RunException(FailureKind.INPUT, String.join("\n", contradictions));
         }

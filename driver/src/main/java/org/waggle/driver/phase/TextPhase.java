@@ -1,8 +1,10 @@
 package org.waggle.driver.phase;
 
+import java.util.List;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.TrainingItem;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
@@ -47,8 +49,14 @@ public interface TextPhase extends Phase {
 
     @Override
     default void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
-        items(task, seed, model.shape().maxPositions())
+        example(model, task, seed, index, problem);
+    }
+
+    @Override
+    default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
+        TrainingItem item = items(task, seed, model.shape().maxPositions())
                 .item(TokenizerCache.prompts(model), new GroupId(1, 0, (int) index), index);
+        return ExampleSequence.of(item, this);
     }
 
     /** Checks the ranges of keys that these phases have. */

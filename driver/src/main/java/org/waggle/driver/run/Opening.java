@@ -1,17 +1,25 @@
 package org.waggle.driver.run;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.GpuRoom;
+import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.GpuStage;
 import org.waggle.driver.stage.Placement;
 import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.executor.policy.ModelSpec;
 
 /**
  * What a run says when it begins or goes on: its size and place, and what a person should know of data and machines.
@@ -21,9 +29,25 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
     void say(Session session, int finished) {
         screen.say(size(session, finished));
         tellPlacement(session);
+        showExamples(session, finished);
         hint(PromptDay.told(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
         warnOfSampling(session, finished);
+    }
+
+    /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
+    private void showExamples(Session session, int finished) {
+        Recipe opened = session.context().recipe();
+        ModelSpec model = session.models().get(0).spec();
+        List<String> ahead = new Schedule(recipe)
+                .phasesAfter(finished).stream().map(PhaseRecipe::name).toList();
+        Set<Set<TrainingSignal>> shown = new HashSet<>();
+        for (PhaseRecipe phase : opened.phases()) {
+            if (!phase.hasOwnTask() && ahead.contains(phase.name()) && shown.add(phase.signals())) {
+                PhaseExamples.of(opened, phase, model, opened.node(model.name()).task())
+                        .ifPresent(examples -> examples.lines().forEach(screen::say));
+            }
+        }
     }
 
     private void tellPlacement(Session session) {

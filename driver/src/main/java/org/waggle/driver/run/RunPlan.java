@@ -4,23 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.MemoryNeed;
 import org.waggle.driver.memory.MemoryPlan;
 import org.waggle.driver.stage.BatchInvarianceStage;
-import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -87,34 +81,6 @@ public final class RunPlan {
             }
             return "not tried here: " + e.getMessage();
         }
-    }
-
-    /**
-     * What a recipe's data are, as a run would read them, in one line; empty for a task that needs none.
-     *
-     * @throws RunException if they can't be used
-     */
-    public static String data(JavaSparkContext spark, Recipe recipe) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
-        StringBuilder text = new StringBuilder();
-        try (TemporaryData temporary = TemporaryData.on(storage)) {
-            Recipe opened = Datasets.opened(
-                    spark,
-                    recipe,
-                    Models.ofNodes(recipe, storage).get(0).spec(),
-                    temporary.folder(),
-                    told -> text.append("# ").append(told).append('\n'));
-            text.append(hints(opened, storage));
-        }
-        return text.toString();
-    }
-
-    /** What a person should know before it runs: of the day in prompts, and of problems to measure on. */
-    public static String hints(Recipe recipe, Storage storage) {
-        return Stream.of(PromptDay.told(recipe, Models.ofNodes(recipe, storage)), EvaluationStage.fewer(recipe))
-                .filter(told -> !told.isEmpty())
-                .map("# hint: %s\n"::formatted)
-                .collect(Collectors.joining());
     }
 
     private static List<String> model(Recipe recipe, ModelSpec spec) {

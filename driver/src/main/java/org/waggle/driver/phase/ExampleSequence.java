@@ -1,0 +1,112 @@
+package org.waggle.driver.phase;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.waggle.common.data.TrainingItem;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * One sequence of a training example, as the model sees it.
+ *
+ * @param kind prompt, completion, chosen or rejected
+ * @param tokens token ids, [tokens]
+ * @param mask true where a token is predicted in the loss, or where a reward model's score is read, [tokens]
+ * @param labels target of each masked token in a labelled phase; otherwise empty
+ */
+public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Float> labels) {
+    /** Characters shown at each end of a long span. */
+    private static final int EDGE = 600;
+
+    /** Characters that would break the line, drive a terminal, or make the output of check invalid YAML. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
+
+    static ExampleSequence prompt(int[] tokens) {
+        return new ExampleSequence("prompt", tokens, new boolean[tokens.length], List.of());
+    }
+
+    /** Returns the sequences of an item of a phase. */
+    static List<ExampleSequence> of(TrainingItem item, PhaseRecipe phase) {
+        List<TrainingSequence> all = item.sequences();
+        return all.size() == 1
+                ? List.of(of("completion", all.get(0), phase))
+                : List.of(of("chosen", all.get(0), phase), of("rejected", all.get(1), phase));
+    }
+
+    private static ExampleSequence of(String kind, TrainingSequence sequence, PhaseRecipe phase) {
+        int[] tokens = IntStream.concat(IntStream.of(sequence.promptTokens()), IntStream.of(sequence.tokens()))
+                .toArray();
+        boolean[] mask = new boolean[tokens.length];
+        boolean isLabelled = phase.signals().contains(TrainingSignal.LABELS);
+        if (isLabelled || phase.objective().trainsWriter()) {
+            System.arraycopy(sequence.trained(), 0, mask, sequence.promptTokens().length, sequence.trained().length);
+        } else {
+            mask[mask.length - 1] = true;
+        }
+        List<Float> labels = IntStream.range(0, sequence.tokens().length)
+                .filter(token -> isLabelled && sequence.trained()[token])
+                .mapToObj(token -> sequence.advantage()[token])
+                .toList();
+        return new ExampleSequence(kind, tokens, mask, labels);
+    }
+
+    /** Returns one line with the masked spans in double brackets. */
+    String line(Tokenizer tokenizer) {
+        StringBuilder text = new StringBuilder();
+        int from = 0;
+        for (int to = 1; to <= tokens.length; to++) {
+            if (to == tokens.length || mask[to] != mask[from]) {
+                String span = escaped(shortened(decoded(tokenizer, from, to)));
+                text.append(mask[from] ? "[[" + span + "]]" : span);
+                from = to;
+            }
+        }
+        return "%s (%,d tokens%s): %s"
+                .formatted(kind, tokens.length, labels.isEmpty() ? "" : ", labels " + labels, text);
+    }
+
+    /** Decodes after the preceding token, because SentencePiece decoders drop a leading space. */
+    private String decoded(Tokenizer tokenizer, int from, int to) {
+        int context = Math.max(0, from - 1);
+        String before = tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, context, from));
+        String both = tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, context, to));
+        return both.startsWith(before)
+                ? both.substring(before.length())
+                : tokenizer.decodeVerbatim(Arrays.copyOfRange(tokens, from, to));
+    }
+
+    private static String shortened(String span) {
+        int length = span.codePointCount(0, span.length());
+        return length <= 3 * EDGE
+                ? span
+                : "%s ... (%,d more characters) ... %s"
+                        .formatted(
+                                span.substring(0, span.offsetByCodePoints(0, EDGE)),
+                                length - 2 * EDGE,
+                                span.substring(span.offsetByCodePoints(span.length(), -EDGE)));
+    }
+
+    private static String escaped(String span) {
+        return CONTROL.matcher(span.replace("\n", "\\n").replace("\t", "\\t"))
+                .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+    }
+
+    /** Adds this sequence to a JSON object, under the names that transformers uses. */
+    ObjectNode addTo(ObjectNode json, Tokenizer tokenizer) {
+        json.put("kind", kind).put("text", tokenizer.decodeVerbatim(tokens));
+        ArrayNode ids = json.putArray("input_ids");
+        ArrayNode lossMask = json.putArray("loss_mask");
+        for (int i = 0; i < tokens.length; i++) {
+            ids.add(tokens[i]);
+            lossMask.add(mask[i] ? 1 : 0);
+        }
+        labels.forEach(label -> json.withArray("labels").add(label));
+        return json;
+    }
+}

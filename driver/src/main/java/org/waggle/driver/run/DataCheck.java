@@ -1,0 +1,114 @@
+package org.waggle.driver.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.phase.PhaseTasks;
+import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.Query;
+import org.waggle.executor.task.RowTask;
+
+/** Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read. */
+public final class DataCheck implements AutoCloseable {
+    private final Supplier<JavaSparkContext> starter;
+    private final Storage storage;
+    private final Consumer<String> log;
+    private @Nullable JavaSparkContext spark;
+    private @Nullable TemporaryData temporary;
+
+    /**
+     * Creates a check.
+     *
+     * @param starter starts Spark; called at most once
+     * @param log receives the summary of each dataset, an example of each phase, and hints
+     */
+    public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Consumer<String> log) {
+        this.starter = starter;
+        this.storage = storage;
+        this.log = log;
+    }
+
+    /**
+     * Validates the data of a recipe and its phases, except for queries over samples that do not exist yet.
+     *
+     * @return the examples of the phases, usable until this is closed
+     * @throws org.waggle.common.failure.RunException if the data cannot be used
+     */
+    public List<PhaseExamples> read(Recipe recipe) {
+        List<Model> models = Models.ofNodes(recipe, storage);
+        Recipe opened = DerivedTask.source(recipe.task()) instanceof RowTask
+                ? Datasets.opened(spark(), recipe, models.get(0).spec(), folder("task"), log)
+                : recipe;
+        List<PhaseExamples> all = new ArrayList<>();
+        for (Recipe part : opened.parts()) {
+            ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+            for (PhaseRecipe phase : part.phases()) {
+                Task task = phase.hasOwnTask()
+                        ? ownTask(part, phase, model)
+                        : part.node(model.name()).task();
+                PhaseExamples.of(part, phase, model, task).ifPresent(examples -> {
+                    examples.lines().forEach(log);
+                    all.add(examples);
+                });
+            }
+        }
+        Stream.of(PromptDay.told(opened, models), EvaluationStage.fewer(opened))
+                .filter(hint -> !hint.isEmpty())
+                .forEach(hint -> log.accept("hint: " + hint));
+        return all;
+    }
+
+    private Task ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {
+        Task source = DerivedTask.source(phase.task());
+        if (!(source instanceof RowTask) || source instanceof Query) {
+            return phase.task();
+        }
+        Path folder = folder("phase-" + phase.name());
+        return PhaseTasks.validated(
+                recipe, phase, Datasets.opened(spark(), phase.task(), model, Needs.of(recipe, phase), folder, log));
+    }
+
+    private JavaSparkContext spark() {
+        if (spark == null) {
+            spark = starter.get();
+        }
+        return spark;
+    }
+
+    private Path folder(String name) {
+        if (temporary == null) {
+            temporary = TemporaryData.on(new Storage(spark().hadoopConfiguration()));
+        }
+        return new Path(temporary.folder(), name);
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (temporary != null) {
+                temporary.close();
+            }
+        } finally {
+            if (spark != null) {
+                spark.close();
+            }
+        }
+    }
+}
