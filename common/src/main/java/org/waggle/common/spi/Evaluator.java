@@ -42,4 +42,9 @@ public interface Evaluator extends Component {
     default String objection(Collection<String> channels) {
         return "";
     }
+
+    /** Returns whether {@link #measure} reads a reward channel. Only those rewards are called; by default all are. */
+    default boolean readsChannel(String name) {
+        return true;
+    }
 }

@@ -51,6 +51,14 @@ public interface Reward extends Component {
     }
 
     /**
+     * Returns how many groups one lane may score at once, at least 1. Above 1, {@link #score} is called from that many
+     * threads, in any order; that suits a thread-safe reward that waits for a server.
+     */
+    default int concurrentGroups() {
+        return 1;
+    }
+
+    /**
      * True if the score of a completion doesn't depend on the others of its group. Such a reward is asked again about
      * each completion alone when it fails, to find the one that it fails on.
      */

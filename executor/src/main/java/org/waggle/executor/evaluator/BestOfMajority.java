@@ -155,6 +155,11 @@ public record BestOfMajority(
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return name.equals(judge) || name.equals(channel);
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         String objection = Tries.objection(judge, channels);
         return objection.isEmpty() ? Tries.objection(channel, channels) : objection;

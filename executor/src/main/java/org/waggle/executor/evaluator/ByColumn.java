@@ -79,6 +79,11 @@ public record ByColumn(
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return evaluator.readsChannel(name);
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         return evaluator.objection(channels);
     }

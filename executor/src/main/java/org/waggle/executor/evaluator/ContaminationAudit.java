@@ -107,6 +107,11 @@ public record ContaminationAudit(
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return name.equals(channel);
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         return greedy().objection(channels);
     }

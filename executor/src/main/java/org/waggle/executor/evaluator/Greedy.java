@@ -73,6 +73,11 @@ public record Greedy(
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return name.equals(channel);
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         return Tries.objection(channel, channels);
     }

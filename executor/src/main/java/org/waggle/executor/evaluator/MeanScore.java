@@ -52,6 +52,11 @@ public record MeanScore(
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return name.equals(channel);
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         return Tries.objection(channel, channels);
     }

@@ -58,6 +58,11 @@ public record Together(List<Evaluator> evaluators) implements Evaluator {
     }
 
     @Override
+    public boolean readsChannel(String name) {
+        return evaluators.stream().anyMatch(evaluator -> evaluator.readsChannel(name));
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         return evaluators.stream()
                 .map(evaluator -> evaluator.objection(channels))

@@ -64,6 +64,11 @@ interface Tries extends Evaluator {
     }
 
     @Override
+    default boolean readsChannel(String name) {
+        return name.equals(channel());
+    }
+
+    @Override
     default String objection(Collection<String> channels) {
         return objection(channel(), channels);
     }

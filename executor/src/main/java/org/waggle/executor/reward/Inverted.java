@@ -42,6 +42,11 @@ public record Inverted(@Doc("The other reward.") Reward reward) implements Rewar
     }
 
     @Override
+    public int concurrentGroups() {
+        return reward.concurrentGroups();
+    }
+
+    @Override
     public Scores score(Group group, StepContext context) {
         Scores said = reward.score(group, context);
         double[] inverted = Arrays.stream(said.values()).map(score -> 1 - score).toArray();

@@ -59,6 +59,11 @@ public record OfReference(
     }
 
     @Override
+    public int concurrentGroups() {
+        return reward.concurrentGroups();
+    }
+
+    @Override
     public Scores score(Group group, StepContext context) {
         double own = reward.score(group.with(List.of(reply(group.problem()))), context)
                 .values()[0];

@@ -2,9 +2,11 @@ package org.waggle.executor.score;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
@@ -40,24 +42,27 @@ public record ChannelWorker(
         return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns));
     }
 
-    /** What each channel says of a group. */
-    Judged judge(Group group) {
-        SortedMap<String, Scores> channels = new TreeMap<>();
+    /** Returns a worker for the channels whose names match. */
+    ChannelWorker only(Predicate<String> isWanted) {
+        SortedMap<String, Reward> wanted = new TreeMap<>(rewards);
+        wanted.keySet().removeIf(isWanted.negate());
+        return new ChannelWorker(wanted, timeoutSeconds, whenFailed, context);
+    }
+
+    /** Scores a group with one channel. */
+    Judged judge(String name, Reward reward, Group group) {
         SortedMap<Integer, String> failures = new TreeMap<>();
-        rewards.forEach((name, reward) -> {
-            StepContext own = context(group, context.seed().at("reward").at(name));
-            Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);
-            Scores scores = scores(channel, group, failures);
-            channels.put(name, scores);
-            for (int place = 0; place < group.size(); place++) {
-                if (scores.remarks().get(place).isFailure()) {
-                    Group one = group.with(List.of(group.completions().get(place)));
-                    String why = scores.remarks().get(place).failure();
-                    missing(channel.told(RunException.input("%s", why), one), one, place, failures);
-                }
+        StepContext own = context(group, context.seed().at("reward").at(name));
+        Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);
+        Scores scores = scores(channel, group, failures);
+        for (int place = 0; place < group.size(); place++) {
+            if (scores.remarks().get(place).isFailure()) {
+                Group one = group.with(List.of(group.completions().get(place)));
+                String why = scores.remarks().get(place).failure();
+                missing(channel.told(RunException.input("%s", why), one), one, place, failures);
             }
-        });
-        return new Judged(group, channels, failures);
+        }
+        return new Judged(group, new TreeMap<>(Map.of(name, scores)), failures);
     }
 
     /** All at once; where that fails, each alone, to find out which. */

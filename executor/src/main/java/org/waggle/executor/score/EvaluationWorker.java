@@ -16,7 +16,7 @@ import org.waggle.executor.guard.Guarded;
  * the channels go on: no evaluator sees it, and a problem of which nothing is left has no metrics.
  *
  * @param evaluator says what a problem's completions are worth
- * @param channels asks the reward channels
+ * @param channels all reward channels; only those that the evaluator reads are called
  */
 public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker channels) implements Serializable {
     /**
@@ -30,11 +30,12 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
 
     /** The measurements of the groups, in their order. */
     public List<Measured> measure(List<Group> groups) {
-        return groups.stream().map(this::measure).toList();
+        ChannelWorker read = evaluator.ask("its reward channels", it -> channels.only(it::readsChannel));
+        return ScoringQueue.score(groups, group -> read, this::measure);
     }
 
-    private Measured measure(Group group) {
-        Judged judged = channels.judge(group);
+    private Measured measure(Judged judged) {
+        Group group = judged.group();
         int[] places = judged.places();
         SortedMap<String, Double> metrics = places.length == 0
                 ? new TreeMap<>()

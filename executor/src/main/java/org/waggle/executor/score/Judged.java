@@ -3,6 +3,7 @@ package org.waggle.executor.score;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -17,6 +18,16 @@ import org.waggle.common.data.Scores;
  * @param failures why a channel failed, by the completion's place from 0; empty unless such completions are dropped
  */
 record Judged(Group group, SortedMap<String, Scores> channels, SortedMap<Integer, String> failures) {
+    /** Merges the results of single channels; a completion keeps the first of its failures. */
+    static Judged merge(Group group, List<Judged> parts) {
+        Judged all = new Judged(group, new TreeMap<>(), new TreeMap<>());
+        for (Judged part : parts) {
+            all.channels.putAll(part.channels);
+            part.failures.forEach((index, reason) -> all.failures.putIfAbsent(index, reason));
+        }
+        return all;
+    }
+
     /** Places of the completions that every channel has judged. */
     int[] places() {
         return IntStream.range(0, group.size())

@@ -3,6 +3,7 @@ package org.waggle.executor.score;
 import java.io.Serializable;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Function;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
@@ -19,7 +20,7 @@ import org.waggle.executor.guard.Guarded;
 public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) implements Serializable {
     /** The groups with their rewards, in their order. */
     public List<ScoredGroup> score(List<Group> groups) {
-        return groups.stream().map(this::score).toList();
+        return ScoringQueue.score(groups, group -> channels, this::compose);
     }
 
     /**
@@ -28,14 +29,19 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
      * @param workers how each node's groups are judged, [nodes]
      */
     public static List<ScoredGroup> score(List<ScoreWorker> workers, List<Group> groups) {
-        return groups.stream()
-                .map(group -> workers.get(group.id().node()).score(group))
-                .toList();
+        Function<Group, ScoreWorker> worker = group -> workers.get(group.id().node());
+        return ScoringQueue.score(
+                groups,
+                worker.andThen(ScoreWorker::channels),
+                judged -> worker.apply(judged.group()).compose(judged));
     }
 
     /** A group with its rewards. */
     public ScoredGroup score(Group group) {
-        Judged judged = channels.judge(group);
+        return score(List.of(group)).get(0);
+    }
+
+    private ScoredGroup compose(Judged judged) {
         ScoredGroup marked = judged.marked();
         int[] places = judged.places();
         double[] composed = places.length == 0 ? new double[0] : composed(marked.at(places));

@@ -55,6 +55,11 @@ public record JavaReward(
     }
 
     @Override
+    public int concurrentGroups() {
+        return instance().concurrentGroups();
+    }
+
+    @Override
     public Scores score(Group group, StepContext context) {
         return instance().score(group, context);
     }
