@@ -2,19 +2,22 @@ package org.waggle.common.failure;
 
 import java.util.Arrays;
 
-/** The one exception of Waggle: a message for a person that says what, where and what to do, and who has to act. */
+/**
+ * The one exception of Waggle: a message for a person that says what, where and what to do, and who has to act. The
+ * message is stored without {@link Secrets}.
+ */
 public final class RunException extends RuntimeException {
     private final FailureKind kind;
 
     /** A failure with a message of one sentence. */
     public RunException(FailureKind kind, String message) {
-        super(message);
+        super(Secrets.redact(String.valueOf(message)));
         this.kind = kind;
     }
 
     /** A failure with the exception that led to it. */
     public RunException(FailureKind kind, String message, Throwable cause) {
-        super(message, cause);
+        super(Secrets.redact(String.valueOf(message)), cause);
         this.kind = kind;
     }
 

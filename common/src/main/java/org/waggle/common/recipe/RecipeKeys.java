@@ -3,21 +3,14 @@ package org.waggle.common.recipe;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.waggle.common.failure.Secrets;
 
 /**
  * A recipe as a flat table, for places that know no trees: {@code phases.grpo.steps} and its value. What may be a
  * secret isn't in it.
  */
 public final class RecipeKeys {
-    private static final Pattern SECRET =
-            Pattern.compile("(.*[-_])?(headers|token|password|secret|credentials|key)", Pattern.CASE_INSENSITIVE);
-
-    /** User and password before a host, and what follows a question mark. */
-    private static final Pattern SECRET_OF_ADDRESS =
-            Pattern.compile("(?<=://)[^/@\\s]*@|(?<=^https?://\\S{1,999})\\?\\S*");
-
     private final SortedMap<String, String> keys = new TreeMap<>();
 
     private RecipeKeys() {}
@@ -38,13 +31,13 @@ public final class RecipeKeys {
     private void add(String path, YamlNode node) {
         List<String> steps = YamlPath.children(node);
         if (node instanceof YamlNode.Scalar || steps.isEmpty() || isPlain(node)) {
-            keys.put(path, SECRET_OF_ADDRESS.matcher(text(node)).replaceAll(""));
+            keys.put(path, Secrets.redact(text(node)));
             return;
         }
         for (String step : steps) {
-            if (!SECRET.matcher(step).matches()) {
-                String name = step.replaceAll("[\\[\\]]", "");
-                YamlPath.child(node, step).ifPresent(child -> add(path.isEmpty() ? name : path + "." + name, child));
+            String below = RecordReader.below(path, step.replaceAll("[\\[\\]]", ""));
+            if (!RecipeSecrets.isSecret(below)) {
+                YamlPath.child(node, step).ifPresent(child -> add(below, child));
             }
         }
     }

@@ -1,5 +1,6 @@
 package org.waggle.common.recipe;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -102,6 +103,9 @@ public final class RecipeReference {
                     : "map from names: " + kind(arguments[1]);
         }
         Class<?> wanted = (Class<?>) type;
+        if (wanted == ObjectNode.class) {
+            return "map of any values";
+        }
         if (wanted.isRecord() || wanted.isInterface()) {
             if (sections.add(wanted)) {
                 ahead.add(wanted);

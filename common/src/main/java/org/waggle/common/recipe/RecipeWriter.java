@@ -1,5 +1,6 @@
 package org.waggle.common.recipe;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -49,6 +50,9 @@ public final class RecipeWriter {
             return generic.getRawType() == List.class
                     ? list(arguments[0], (Collection<?>) value)
                     : map(arguments[1], (Map<?, ?>) value);
+        }
+        if (value instanceof ObjectNode json) {
+            return JsonValues.write(json);
         }
         Class<?> declared = (Class<?>) type;
         if (declared.isInterface()) {

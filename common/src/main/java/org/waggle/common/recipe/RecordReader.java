@@ -1,5 +1,6 @@
 package org.waggle.common.recipe;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 
 /**
  * Makes records of nodes. Strict: every key of a record must be there, once, with a value of its type, and no other;
@@ -39,6 +41,9 @@ final class RecordReader {
             return generic.getRawType() == List.class ? list(arguments[0], node, path) : map(arguments[1], node, path);
         }
         Class<?> wanted = (Class<?>) type;
+        if (wanted == ObjectNode.class) {
+            return JsonValues.read(mapping(node, path, "must be a map"), path);
+        }
         if (wanted.isRecord()) {
             return record(wanted, mapping(node, path, "must be a map of " + keyNames(wanted)), path);
         }
@@ -186,7 +191,8 @@ final class RecordReader {
 
     /** {@code Invalid key: value (rule), place (path)}. */
     static RunException invalid(YamlNode node, String path, String rule) {
-        return failure("Invalid %s: %s (%s)".formatted(lastKey(path), node.shown(), rule), node, path);
+        String shown = node instanceof YamlNode.Scalar && RecipeSecrets.isSecret(path) ? Secrets.MASK : node.shown();
+        return failure("Invalid %s: %s (%s)".formatted(lastKey(path), shown, rule), node, path);
     }
 
     private static RunException missing(String path, YamlNode near, String meaning) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.waggle.common.recipe.RecipeSecrets;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.chart.ChartPainter;
 import org.waggle.driver.chart.Markup;
@@ -55,7 +56,7 @@ public final class ComparisonReport {
                 + ChartPainter.lines(curves())
                 + "<h2>Single runs</h2>\n"
                 + html(ComparisonTable.ofRuns(comparison))
-                + Page.collapsed("Arms file", armsText);
+                + Page.collapsed("Arms file", RecipeSecrets.redact("the arms file", armsText));
         return Page.of(comparison.name() + " · Waggle", body);
     }
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.RecipeSecrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsFile;
 import org.waggle.driver.metrics.MetricsLine;
@@ -44,7 +45,8 @@ public final class Reports {
         String placement = storage.exists(folder.placement())
                 ? new String(storage.read(folder.placement()), StandardCharsets.UTF_8)
                 : "";
-        return ReportPage.html(new ReportData(name, recipe, placement, lines, samples(storage, folder, node)));
+        String redacted = RecipeSecrets.redact(folder.recipe().toString(), recipe);
+        return ReportPage.html(new ReportData(name, redacted, placement, lines, samples(storage, folder, node)));
     }
 
     /** A few samples of an early, a middle and a late step. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.TrackedSample;
 import org.waggle.common.spi.TrackedStep;
@@ -250,6 +251,8 @@ final class Delivery {
     }
 
     private static String reason(Throwable failure) {
-        return failure instanceof RunException ? OneLine.of(String.valueOf(failure.getMessage())) : OneLine.of(failure);
+        return failure instanceof RunException
+                ? OneLine.of(String.valueOf(failure.getMessage()))
+                : Secrets.redact(OneLine.of(failure));
     }
 }

@@ -10,9 +10,4 @@ final class Address {
     static boolean isOne(String text) {
         return text.matches("https?://[A-Za-z0-9.:\\[\\]_-]+(/[^\\s?#]*)?");
     }
-
-    /** Without what may be a password. */
-    static String shown(String text) {
-        return text.replaceFirst("://[^/]*@", "://");
-    }
 }

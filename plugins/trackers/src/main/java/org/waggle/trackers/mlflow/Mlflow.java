@@ -3,6 +3,7 @@ package org.waggle.trackers.mlflow;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
@@ -29,12 +30,12 @@ public record Mlflow(
         implements Tracker {
     /** Checks the address. */
     public Mlflow {
-        Check.that(uri.isEmpty() || Address.isOne(uri), "uri", Address.shown(uri), Address.RULE);
+        Check.that(uri.isEmpty() || Address.isOne(uri), "uri", Secrets.redactUrl(uri), Address.RULE);
     }
 
     @Override
     public String title() {
-        return "MLflow at " + Address.shown(Surroundings.ofThisProcess().uri(uri));
+        return "MLflow at " + Secrets.redactUrl(Surroundings.ofThisProcess().uri(uri));
     }
 
     @Override

@@ -1,10 +1,12 @@
 package org.waggle.trackers.mlflow;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 
 /**
  * The environment variables that MLflow's own clients go by, for what a recipe leaves open and for what doesn't belong
@@ -32,7 +34,7 @@ record Surroundings(Map<String, String> variables) {
     String address(String said) {
         String uri = uri(said);
         if (!Address.isOne(uri)) {
-            throw RunException.input("Invalid %s: %s (%s)", URI, Address.shown(uri), Address.RULE);
+            throw RunException.input("Invalid %s: %s (%s)", URI, Secrets.redactUrl(uri), Address.RULE);
         }
         return uri.replaceFirst("/+$", "");
     }

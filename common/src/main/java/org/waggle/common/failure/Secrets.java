@@ -1,0 +1,77 @@
+package org.waggle.common.failure;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Decides what counts as a secret, and redacts it from text. Messages, reports, the rollouts table and trackers all use
+ * these rules. Credentials and queries are removed from URLs; any other secret becomes {@link #MASK}.
+ */
+public final class Secrets {
+    /** Replaces a secret. */
+    public static final String MASK = "***";
+
+    /** Shorter values, such as the 1 of {@code ?v=1}, occur in unrelated text too often to be masked there. */
+    private static final int SHORTEST_VALUE = 5;
+
+    private static final Pattern NAME =
+            Pattern.compile("(?i)(?:.*[-_])?(?:headers|authorization|token|password|secret|credentials|key|apikey)");
+
+    /** Outside HTTP a user name alone is no secret: {@code abfss://container@account}. */
+    private static final Pattern USER_INFO =
+            Pattern.compile("(?i)(?<=https?://)[^/?\\s]*@|(?<=://)[^/:@\\s]*+:[^/\\s]*@");
+
+    /** Excludes the punctuation of the surrounding sentence. */
+    private static final Pattern URL = Pattern.compile("(?i)https?://[^\\s\"']*[^\\s\"':,;.)]");
+
+    private static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
+
+    /** Settings as a command line or an override spells them; the first group is kept. */
+    private static final List<Pattern> SETTINGS = Stream.of(
+                    "(headers[\"']?[:=] *\\{)(?:" + QUOTED + "|\\$\\{\\w++}|[^}\\n])++",
+                    "(headers(?:\\.[\\w-]++)?=)(?!\\{)(?:" + QUOTED + "|[^\"'(\\n]*[^\"'(\\s])",
+                    "(authorization[\"']?[:=] *)(?:" + QUOTED + "|(?:(?:bearer|basic) +)?[^\\s,}\"']++)",
+                    "((?:api[-_]?key|password)[\"']?[:=] *)(?:" + QUOTED + "|[^\\s,;&}\"']++)")
+            .map(setting -> Pattern.compile(setting, Pattern.CASE_INSENSITIVE))
+            .toList();
+
+    private Secrets() {}
+
+    /** Returns whether a setting of this name, such as {@code headers} or {@code api-key}, holds secrets. */
+    public static boolean isSecretName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /** Returns one URL, which may be malformed, without its credentials and query. */
+    public static String redactUrl(String url) {
+        String bare = USER_INFO.matcher(url).replaceAll("");
+        return bare.contains("?") ? bare.substring(0, bare.indexOf('?')) : bare;
+    }
+
+    /** Returns the text without the secrets of the URLs and settings that it quotes. */
+    public static String redact(String text) {
+        String redacted = URL.matcher(USER_INFO.matcher(text).replaceAll(""))
+                .replaceAll(url -> Matcher.quoteReplacement(redactUrl(url.group())));
+        for (Pattern setting : SETTINGS) {
+            redacted = setting.matcher(redacted).replaceAll("$1" + MASK);
+        }
+        return redacted;
+    }
+
+    /** Masks known secrets of five or more characters, for text from a server that may echo its request. */
+    public static String mask(String text, Collection<String> secrets) {
+        List<String> longestFirst = secrets.stream()
+                .filter(secret -> secret.length() >= SHORTEST_VALUE)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+        String masked = text;
+        for (String secret : longestFirst) {
+            masked = masked.replace(secret, MASK);
+        }
+        return masked;
+    }
+}

@@ -1,0 +1,43 @@
+package org.waggle.common.failure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            Cannot call https://bee:ho@ney@x.org/v1?key=honey: no connection | Cannot call https://x.org/v1: no connection
+            s3a://id:honey@hive/sums?.jsonl                                 | s3a://hive/sums?.jsonl
+            abfss://container@account/a                                     | abfss://container@account/a
+            jdbc:postgresql://db/a?user=bee&password=honey&ssl=1            | jdbc:postgresql://db/a?user=bee&password=***&ssl=1
+            --reward {headers: {A: "ho}ney", B: honey}, votes: 0}           | --reward {headers: {***}, votes: 0}
+            rewards={"headers": {"X-Auth": "honey"}}                        | rewards={"headers": {***}}
+            --set rewards.a.headers.X-Auth=Token honey (rewards.a)          | --set rewards.a.headers.X-Auth=*** (rewards.a)
+            {header: {Authorization: Bearer honey}, api_key: honey}         | {header: {Authorization: ***}, api_key: ***}
+            Unknown key: max-token (known: headers, url)                    | Unknown key: max-token (known: headers, url)
+            """)
+    void messagesHaveNoSecrets(String text, String redacted) {
+        assertThat(RunException.input("%s", text)).hasMessage(redacted);
+        assertThat(Secrets.redact(redacted)).isEqualTo(redacted);
+    }
+
+    @Test
+    void knownValuesAreMaskedWhole() {
+        assertThat(Secrets.mask("1 honeycomb", List.of("1", "honey", "honeycomb")))
+                .isEqualTo("1 ***");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://", "a://b:", "headers: {", "headers= ", "password: '", "authorization: ", "."})
+    @Timeout(30)
+    void longRepetitiveTextIsRedactedQuickly(String piece) {
+        assertThat(Secrets.redact("http://x" + piece.repeat(100_000) + "\nhttp://x?honey"))
+                .endsWith("\nhttp://x");
+    }
+}
