@@ -71,7 +71,7 @@ class JudgesIT {
     @Test
     void itIsAClassifierThatTransformersOpensAndTellsRightFromWrong() throws IOException {
         Path saved = judge().resolve("checkpoints/step-000120/judge/config.json");
-        assertThat(Files.readString(saved)).contains("LlamaForSequenceClassification", "\"pad_token_id\" : null");
+        assertThat(Files.readString(saved)).contains("LlamaForSequenceClassification", "\"pad_token_id\" : 0");
         assertThat(accuracy("{type: model, model: %s}".formatted(judge()))).isGreaterThan(0.9);
     }
 

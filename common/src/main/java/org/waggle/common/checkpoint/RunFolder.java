@@ -15,6 +15,7 @@ import org.waggle.common.storage.Storage;
 public record RunFolder(Path root) {
     private static final String LEASE = "lease";
     private static final String DATA = "data";
+    private static final String SCORED_TOKEN = "scored-token.txt";
 
     /**
      * Makes the folder of a new run. The folder may be there already, but must hold nothing that a run writes.
@@ -150,6 +151,11 @@ public record RunFolder(Path root) {
         return new Path(root, "placement.txt");
     }
 
+    /** Marks a run whose reward models are trained at the last token of the conversation. */
+    public Path scoredToken() {
+        return new Path(root, SCORED_TOKEN);
+    }
+
     /** A page for people. */
     public Path report() {
         return new Path(root, "report.html");
@@ -158,6 +164,7 @@ public record RunFolder(Path root) {
     private static boolean isForeign(Path path) {
         return !path.getName().equals(LEASE)
                 && !path.getName().equals(DATA)
+                && !path.getName().equals(SCORED_TOKEN)
                 && !path.getName().startsWith(DATA + "-")
                 && !path.getName().startsWith(".");
     }

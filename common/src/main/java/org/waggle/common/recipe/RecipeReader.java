@@ -197,7 +197,7 @@ public final class RecipeReader {
         return defaults == null ? part : defaults.complete(type, part);
     }
 
-    private static YamlNode parsed(String source, String yamlText) {
+    static YamlNode parsed(String source, String yamlText) {
         return new YamlParser(source, line -> source + " line " + line).parse(yamlText);
     }
 

@@ -44,7 +44,7 @@ public final class RecipeWriter {
         }
     }
 
-    private Object value(Type type, Object value) {
+    Object value(Type type, Object value) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             return generic.getRawType() == List.class

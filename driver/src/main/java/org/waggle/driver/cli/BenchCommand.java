@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.bench.BenchRow;
 import org.waggle.driver.bench.BenchWork;
@@ -26,10 +25,13 @@ import org.waggle.driver.state.StateHolding;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.natives.CudaDriver;
 import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,7 +68,11 @@ final class BenchCommand implements Callable<Integer> {
         Recipe recipe = RecipeOptions.read(new RecipeText(RECIPE, resource()), List.of(), spark.surroundings());
         Model model = source == null
                 ? Model.of(DummyModel.of(SMOL))
-                : Storages.folders().model(source, ModelChoice.NEWEST, new PromptRecipe.Plain());
+                : new ModelLoader(Storages.open())
+                        .read(source, ModelChoice.NEWEST)
+                        .plain()
+                        .model()
+                        .named("policy");
         compute(recipe, model, spark.gpu());
         reduce(recipe, model);
         return 0;
@@ -102,8 +108,10 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private static void compute(Recipe recipe, Model model, int lanes, ComputeSettings settings) {
-        try (LocalModel open = LocalModel.open(model, settings)) {
-            new StageBench(open.policy(), settings, lanes, BenchWork.of(recipe)).run(BenchCommand::print);
+        new InferenceModel(model, settings.precision()).requireLanguageModel();
+        model.hints().forEach(ModelOptions::printHint);
+        try (OpenPolicy open = model.open(settings)) {
+            new StageBench(open, settings, lanes, BenchWork.of(recipe)).run(BenchCommand::print);
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
-import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
@@ -17,6 +16,9 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -109,7 +111,7 @@ final class EvaluateCommand implements Callable<Integer> {
         }
         RunFolders folders = new RunFolders(spark.storage());
         Recipe read = judged(source, folders, recipe(source, folders));
-        Model model = folders.model(source, choice.choice(), read);
+        Model model = new ModelLoader(spark.storage()).readFor(read, source, choice.choice());
         if (read.evaluators().isEmpty()) {
             throw RunException.input("Missing value: evaluators (the recipe names none)");
         }
@@ -142,17 +144,17 @@ final class EvaluateCommand implements Callable<Integer> {
             throw RunException.input("Invalid command: evaluate takes --recipe or --task (one of them)");
         }
         TaskRecipe spec = task.recipe();
-        Model opened = opened(source);
-        return new TaskFiles(spark).read(spec, opened.spec(), read -> measure(opened, read, precision.of(source)));
+        InferenceModel opened = opened(source);
+        return new TaskFiles(spark).read(spec, opened.spec(), read -> measure(opened, read));
     }
 
-    private Model opened(String source) {
-        return new RunFolders(spark.storage()).model(source, choice.choice(), task.prompts());
+    private InferenceModel opened(String source) {
+        return task.formatted(precision.applyTo(choice.read(spark.storage(), source)));
     }
 
-    private int measure(Model opened, TaskRecipe spec, Precision type) {
+    private int measure(InferenceModel opened, TaskRecipe spec) {
         Seed seed = new Seed(recipes.seed().orElse(0));
-        try (LocalModel local = LocalModel.open(opened, type, spark.gpu())) {
+        try (Generator local = Generator.open(opened, spark.gpu(), ModelOptions::printHint)) {
             Together evaluator = task.evaluator(spec, local, seed);
             SortedMap<String, Measurement> measured = new TaskEvaluation(spec, evaluator, seed, task.timeout())
                     .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));

@@ -1,11 +1,11 @@
 package org.waggle.driver.cli;
 
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
-import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelExport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,12 +40,12 @@ final class ExportCommand implements Callable<Integer> {
         Path folder = storage.qualified(out);
         ModelExport export = new ModelExport(storage, folder);
         export.check();
-        // The master weights are float32, whatever a run computes in.
-        try (LocalModel model = LocalModel.open(
-                Storages.folders().model(source, choice.choice(), new PromptRecipe.Plain()),
-                Precision.FLOAT32,
-                OptionalInt.empty())) {
-            export.write(model.policy());
+        Model model = choice.read(storage, source).model();
+        model.hints().forEach(ModelOptions::printHint);
+        export.write(model);
+        if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
+            ModelOptions.printHint(
+                    "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token");
         }
         System.out.println(Storage.shown(folder));
         return 0;

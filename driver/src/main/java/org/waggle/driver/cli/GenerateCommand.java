@@ -10,8 +10,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.model.Model;
+import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +50,11 @@ final class GenerateCommand implements Callable<Integer> {
             description = "What a user says, put through the model's chat template; may be repeated.")
     private List<String> chats = List.of();
 
-    @Option(names = "--system", defaultValue = "", paramLabel = "TEXT", description = "System message of the chats.")
+    @Option(
+            names = "--system",
+            defaultValue = "",
+            paramLabel = "TEXT",
+            description = "System message of the chats (default: the one the model was trained with).")
     private String system = "";
 
     @Mixin
@@ -77,9 +81,9 @@ final class GenerateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Problem> problems = problems();
-        PromptRecipe format = chats.isEmpty() ? new PromptRecipe.Plain() : new PromptRecipe.Chat(system, Map.of());
-        Model opened = Storages.folders().model(source(), choice.choice(), format);
-        try (LocalModel open = LocalModel.open(opened, precision.of(source()), gpu.ofThisProcess())
+        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
+        InferenceModel formatted = chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of());
+        try (Generator open = Generator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
                 .today()) {
             SamplingSettings settings = sampling.settings(open.generation(), open.room(problems), 0);
             Seed draws = new Seed(seed).at("generate");
@@ -113,7 +117,7 @@ final class GenerateCommand implements Callable<Integer> {
         return said.stream().map(text -> new Problem(text, text, "", Map.of())).toList();
     }
 
-    private void stream(LocalModel open, Problem problem, SamplingSettings settings, Seed draws) {
+    private void stream(Generator open, Problem problem, SamplingSettings settings, Seed draws) {
         System.out.print(shownBefore(problem));
         StringBuilder said = new StringBuilder();
         open.stream(problem, settings, draws, piece -> {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
@@ -17,12 +18,16 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
+import org.waggle.driver.dataset.format.InferencePrompt;
+import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.task.RowTask;
 
 /**
  * Rewards that judge given texts as training would judge completions.
@@ -70,7 +75,8 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
                 extra.put(field.getKey(), line.shown(field.getKey()));
             }
         });
-        Problem problem = new Problem("line " + line.number(), line.shown(PROMPT), line.shown(ANSWER), extra);
+        InferencePrompt prompt = prompt(line);
+        Problem problem = new Problem("line " + line.number(), prompt.text(), prompt.chat(), line.shown(ANSWER), extra);
         String opened = line.text(Completion.OPENED, "");
         Set<String> absent = line.nulls();
         absent.remove(PROMPT);
@@ -96,6 +102,19 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
                 .mapToObj(sample -> completion(sample, texts.get(sample), extra))
                 .toList();
         return rewards.score(new Group(new GroupId(1, 0, ordinal), problem, new int[0], 0, UNKNOWN, completions));
+    }
+
+    private static InferencePrompt prompt(JsonLine line) {
+        for (String column : List.of(PROMPT, RowTask.MESSAGES)) {
+            if (InferencePrompt.isConversation(line.fields().path(column))) {
+                try {
+                    return InferencePrompt.of(line.fields(), column);
+                } catch (BadRow e) {
+                    throw RunException.input("Cannot read %s: %s", line.place(), String.valueOf(e.getMessage()));
+                }
+            }
+        }
+        return new InferencePrompt(line.shown(PROMPT), Chat.NONE);
     }
 
     private Completion completion(int sample, String text, Map<String, String> extra) {

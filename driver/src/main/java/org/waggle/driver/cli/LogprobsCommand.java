@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.inference.Generator;
 import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,10 +56,10 @@ final class LogprobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (LocalModel model = LocalModel.open(
-                Storages.folders().model(source, choice.choice(), new PromptRecipe.Plain()),
-                precision.of(source),
-                gpu.ofThisProcess())) {
+        try (Generator model = Generator.open(
+                precision.applyTo(choice.read(Storages.open(), source)),
+                gpu.ofThisProcess(),
+                ModelOptions::printHint)) {
             JsonLine.each(System.in, line -> System.out.println(scored(model.policy(), line)));
         }
         return 0;

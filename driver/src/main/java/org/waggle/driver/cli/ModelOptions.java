@@ -1,6 +1,9 @@
 package org.waggle.driver.cli;
 
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import picocli.CommandLine.Option;
 
@@ -19,5 +22,14 @@ final class ModelOptions {
     /** The checkpoint that was asked for; 0 if none was. */
     int checkpoint() {
         return checkpoint == null ? 0 : checkpoint;
+    }
+
+    /** Reads the chosen model of a run, or the model in a folder. */
+    InferenceModel read(Storage storage, String source) {
+        return new ModelLoader(storage).read(source, choice());
+    }
+
+    static void printHint(String hint) {
+        System.err.println("hint: " + hint);
     }
 }

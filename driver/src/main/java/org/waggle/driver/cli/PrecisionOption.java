@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Precision;
-import org.waggle.common.recipe.RecipeReader;
-import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Option;
 
 /** The type that a command computes in. */
@@ -27,16 +26,12 @@ final class PrecisionOption {
         return all;
     }
 
-    /** What was asked for, or else what fits a run or the folder of a model. */
-    Precision of(String source) {
-        if (precision != null) {
-            return precision;
-        }
-        RunFolders folders = Storages.folders();
-        return folders.isRun(source)
-                ? new RecipeReader(RecipeOptions.components())
-                        .engine(source + "/recipe.yaml", folders.recipe(source))
-                        .precision()
-                : Precision.FLOAT32;
+    /** Returns the option's value, else the model's own precision. */
+    Precision or(Precision ofModel) {
+        return precision == null ? ofModel : precision;
+    }
+
+    InferenceModel applyTo(InferenceModel model) {
+        return model.in(or(model.precision()));
     }
 }

@@ -10,7 +10,6 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
@@ -18,6 +17,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -100,9 +101,9 @@ final class TaskOptions {
         return task != null;
     }
 
-    /** How the model is given the task's prompts. */
-    PromptRecipe prompts() {
-        return chat ? new PromptRecipe.Chat(system, Map.of()) : new PromptRecipe.Plain();
+    /** Applies the prompt format of the options. */
+    InferenceModel formatted(InferenceModel model) {
+        return chat ? model.chat(system, Map.of()) : model.plain();
     }
 
     boolean json() {
@@ -155,7 +156,7 @@ final class TaskOptions {
      *
      * @param seed seed of the problems
      */
-    Together evaluator(TaskRecipe recipe, LocalModel model, Seed seed) {
+    Together evaluator(TaskRecipe recipe, Generator model, Seed seed) {
         String judge = channel(recipe.channels());
         List<Integer> counts =
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;

@@ -52,7 +52,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .filter(part -> part.phases().get(0).model().equals(judge.source()))
                 .findFirst()
                 .map(part -> Models.ofNodes(part, storage).get(0))
-                .orElseGet(() -> published(judge).read(storage));
+                .orElseGet(() -> published(judge).read(storage).model());
     }
 
     private JudgeModel published(JudgeModel judge) {

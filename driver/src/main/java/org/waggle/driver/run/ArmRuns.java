@@ -22,6 +22,7 @@ import org.waggle.driver.compare.ArmResult;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.stage.StopSignal;
+import org.waggle.executor.model.RewardModels;
 
 /**
  * Runs arms of a comparison, each in a folder of its own, and goes on with those that were begun before. Arms that
@@ -144,6 +145,7 @@ public final class ArmRuns implements ArmRunner {
             }
             copyRun(first, shared, folder);
         });
+        RewardModels.markNewRun(recipe, storage, folder);
         storage.replace(folder.recipe(), writer.write(recipe).getBytes(StandardCharsets.UTF_8));
         storage.delete(mark);
     }

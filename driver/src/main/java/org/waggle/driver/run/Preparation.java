@@ -11,6 +11,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.incremental.Arrivals;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
@@ -47,6 +48,7 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
         if (!isMade(storage, folder, () -> data.problems(folder), minProblems)) {
             return Optional.empty();
         }
+        RewardModels.markNewRun(recipe, storage, folder);
         storage.replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
         return Optional.of(folder);
     }

@@ -3,7 +3,6 @@ package org.waggle.driver.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,8 +82,8 @@ final class RunCheckpoints {
         List<ChecksummedFile> files = new ArrayList<>(stage.save(place, policies));
         context.specs()
                 .forEach(spec -> ModelFolder.small(spec)
-                        .forEach((name, text) -> files.add(store.write(
-                                step.number(), spec.name() + "/" + name, text.getBytes(StandardCharsets.UTF_8)))));
+                        .forEach((name, bytes) ->
+                                files.add(store.write(step.number(), spec.name() + "/" + name, bytes))));
         ledger.write(step.number());
         return new Manifest(
                 Manifest.VERSION,

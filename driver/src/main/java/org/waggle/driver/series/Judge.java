@@ -14,9 +14,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.stage.Measurement;
+import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
-import org.waggle.executor.model.RunFolders;
 
 /**
  * Compares what a run has trained with the promoted model: the same problems, the same draws.
@@ -89,7 +89,7 @@ record Judge(JavaSparkContext spark, Recipe series, Recipe recipe, History histo
     }
 
     private Model model(RunFolder run, int step) {
-        return new RunFolders(storage()).model(run.root().toString(), new ModelChoice(step, null), recipe);
+        return new ModelLoader(storage()).readFor(recipe, run.root().toString(), new ModelChoice(step, null));
     }
 
     private Storage storage() {

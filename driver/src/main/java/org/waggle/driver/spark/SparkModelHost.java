@@ -5,7 +5,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.deploy.SparkHadoopUtil;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.inference.ModelHost;
 
 /** The session's file systems and the task's GPU; without a session, default file systems and the CPU. */
 public final class SparkModelHost implements ModelHost {

@@ -17,6 +17,7 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
 import org.waggle.driver.spark.Message;
+import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.score.ScoreWorker;
 
 /** Score: rewards of every group, kept, so that no model samples and no judge is asked twice. */
@@ -38,8 +39,11 @@ public final class ScoreStage {
      * @param groups Arrow batches of groups, all of a group's in one partition
      */
     public Scored run(List<ScoreWorker> workers, JavaRDD<ArrowBatch> groups) {
+        String run = context.run();
         JavaRDD<ArrowBatch> scored = placement
                 .scoring(groups.mapPartitions(batches -> {
+                    // An executor that only scores opens no policy, which would close the previous reward models.
+                    PolicyCache.shared().enter(run);
                     List<Group> rows = Batches.rows(batches, GroupCodec::decode);
                     rows.sort(Comparator.comparing(Group::id));
                     return List.of(ScoredGroupCodec.encode(ScoreWorker.score(workers, rows)))

@@ -6,21 +6,16 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.OptionalInt;
 import java.util.Queue;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.data.Precision;
-import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.Activations;
-import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.model.Model;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.SharedModels;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
-import org.waggle.executor.policy.PolicyKey;
 
 /**
  * The rows of a partition with two columns more: what a model makes of a row, and where that is nothing the reason.
@@ -30,7 +25,6 @@ final class RowsWithColumns implements Iterator<Row> {
     private static final int SLOTS = 64;
     private static final int SLOTS_OF_A_GPU = 256;
     private static final int ROUNDS = 8;
-    private static final int HEAD_CHUNK = 1024;
 
     private final Iterator<Row> rows;
     private final Work work;
@@ -70,15 +64,12 @@ final class RowsWithColumns implements Iterator<Row> {
      *
      * @param key names it there
      */
-    RowsWithColumns(Iterator<Row> rows, Model model, String key, Work work) {
+    RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work) {
         this.rows = rows;
         this.work = work;
-        OptionalInt gpu = TaskGpus.ofTask();
-        this.slots = gpu.isPresent() ? SLOTS_OF_A_GPU : SLOTS;
-        int threads = TaskContext.get().cpus();
-        ComputeSettings settings =
-                new ComputeSettings(gpu, threads, threads, HEAD_CHUNK, Activations.KEPT, Precision.BFLOAT16);
-        this.held = PolicyCache.shared().hold(new PolicyKey(key, "table", 0, 0, false), () -> model.open(settings));
+        SharedModels models = SharedModels.ofProcess();
+        this.slots = models.host().gpu().isPresent() ? SLOTS_OF_A_GPU : SLOTS;
+        this.held = models.holdAlone(key, TaskContext.get().cpus(), model);
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> held.close());
     }
 

@@ -1,6 +1,5 @@
 package org.waggle.driver.table;
 
-import java.util.Map;
 import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -13,19 +12,16 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.Message;
-import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.model.Model;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelExport;
-import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.model.SavedSettings;
 
 /**
  * A model that answers the rows of tables, on all executors.
@@ -36,7 +32,7 @@ import org.waggle.executor.tokenizer.ChatTemplate;
  * @param key names it on executors, where it stays open from one table to the next
  * @param model what is opened on executors
  */
-public record TableModel(String key, Model model) {
+public record TableModel(String key, InferenceModel model) {
     /** Behind the name of the column of answers: why a row has none. */
     public static final String REASON = "_reason";
 
@@ -47,14 +43,9 @@ public record TableModel(String key, Model model) {
      * @throws RunException if there is none
      */
     public static TableModel open(SparkSession spark, String source) {
-        RunFolders folders = new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration()));
-        Model opened = folders.model(source, ModelChoice.NEWEST, new PromptRecipe.Plain());
-        ModelSpec spec = opened.spec();
-        if (ChatTemplate.of(spec.files()).isPresent()) {
-            spec = spec.with(new PromptRecipe.Chat("", Map.of()));
-        }
-        return new TableModel(
-                UUID.randomUUID().toString(), new Model(spec, opened.weights(), opened.base(), opened.hints()));
+        ModelLoader loader =
+                new ModelLoader(new Storage(spark.sparkContext().hadoopConfiguration()), Precision.BFLOAT16);
+        return new TableModel(UUID.randomUUID().toString(), loader.read(source, ModelChoice.NEWEST));
     }
 
     /**
@@ -86,9 +77,8 @@ public record TableModel(String key, Model model) {
         ModelExport export =
                 new ModelExport(new Storage(SparkSession.active().sparkContext().hadoopConfiguration()), folder);
         export.check();
-        try (OpenPolicy opened = model.open(ComputeSettings.cpu(1, 1))) {
-            export.write(opened);
-        }
+        export.write(model.model());
+        new SavedSettings(export.storage(), folder).save(model.precision());
     }
 
     private Dataset<Row> with(Dataset<Row> table, String column, DataType type, RowsWithColumns.Work work) {
@@ -98,7 +88,7 @@ public record TableModel(String key, Model model) {
                 throw RunException.input("Invalid column: %s (the table has one already; name another)", added);
             }
         }
-        Broadcast<Message<Model>> sent = JavaSparkContext.fromSparkContext(
+        Broadcast<Message<InferenceModel>> sent = JavaSparkContext.fromSparkContext(
                         table.sparkSession().sparkContext())
                 .broadcast(new Message<>(model));
         String name = key;

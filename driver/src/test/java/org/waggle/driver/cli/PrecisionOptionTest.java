@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Precision;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.executor.inference.ModelLoader;
 import picocli.CommandLine;
 
 class PrecisionOptionTest {
@@ -25,18 +26,18 @@ class PrecisionOptionTest {
 
     @Test
     void aRunIsOpenedInThePrecisionOfItsRecipe() {
-        assertThat(new PrecisionOption().of(run.toString())).isEqualTo(Precision.BFLOAT16);
+        assertThat(new PrecisionOption().or(own(run))).isEqualTo(Precision.BFLOAT16);
     }
 
     @Test
     void aFolderOfAModelIsOpenedInFloat32() {
-        assertThat(new PrecisionOption().of(run.resolve("model").toString())).isEqualTo(Precision.FLOAT32);
+        assertThat(new PrecisionOption().or(own(run.resolve("model")))).isEqualTo(Precision.FLOAT32);
     }
 
     @Test
     void theOptionSaysOtherwise() {
         PrecisionOption option = CommandLine.populateCommand(new PrecisionOption(), "--precision", "FLOAT32");
-        assertThat(option.of(run.toString())).isEqualTo(Precision.FLOAT32);
+        assertThat(option.or(own(run))).isEqualTo(Precision.FLOAT32);
     }
 
     @Test
@@ -46,5 +47,9 @@ class PrecisionOptionTest {
 
         assertThat(option.after(before)).containsExactly("engine.precision=float32", "engine.precision=bfloat16");
         assertThat(new PrecisionOption().after(before)).isEqualTo(before);
+    }
+
+    private static Precision own(Path source) {
+        return new ModelLoader(Storages.open()).precision(source.toString());
     }
 }

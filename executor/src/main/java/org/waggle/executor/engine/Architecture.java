@@ -70,9 +70,9 @@ enum Architecture {
         return config.texts("architectures").stream().anyMatch(name -> name.endsWith(JUDGE));
     }
 
-    /** The class of a judge that is made of a model with this class. */
-    static String judge(String className) {
-        return className.replace(SPEAKER, JUDGE);
+    /** Returns the name of the family's sequence classification class. */
+    String classifier() {
+        return className + JUDGE;
     }
 
     /**

@@ -13,8 +13,6 @@ import org.waggle.common.failure.RunException;
  */
 public final class ModelConfig {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
-    /** Where a judge's configuration says how it was given problems: {@code chat} or {@code plain}. */
-    public static final String PROMPTS = "waggle_prompts";
 
     private static final double DEFAULT_EPSILON = 1e-6;
     private static final int DEFAULT_WINDOW_LAYERS = 28;
@@ -120,32 +118,6 @@ public final class ModelConfig {
     /** Transformers writes how many there are as their names, two unless said. */
     private int labels() {
         return root.has("id2label") ? root.child("id2label").size() : root.whole("num_labels", 2);
-    }
-
-    /**
-     * The configuration of a judge with so many values that is made of a model. It names no token that fills: judges of
-     * transformers read the text up to the last other one, and many models fill with the token that ends a reply.
-     *
-     * @param prompts how it is given problems, which {@link #PROMPTS} keeps
-     */
-    public static String asJudge(String json, int values, String prompts) {
-        try {
-            ObjectNode config = (ObjectNode) JSON.readTree(json);
-            String before = config.path("architectures").path(0).asText("");
-            config.putArray("architectures").add(Architecture.judge(before));
-            config.put(PROMPTS, prompts);
-            config.putNull("pad_token_id");
-            config.remove("num_labels");
-            ObjectNode names = config.putObject("id2label");
-            ObjectNode ids = config.putObject("label2id");
-            for (int value = 0; value < values; value++) {
-                names.put(String.valueOf(value), "LABEL_" + value);
-                ids.put("LABEL_" + value, value);
-            }
-            return config.toPrettyString() + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Invalid configuration: not JSON", e);
-        }
     }
 
     private void refuseUnsupported() {

@@ -1,7 +1,6 @@
 package org.waggle.executor.gradient;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.LabelledReply;
@@ -59,10 +58,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, St
         if (!labelled.steps().isEmpty()) {
             return Steps.locate(tokenizer, tokens, labelled.steps());
         }
-        int[] ends = steps.ends(tokenizer, tokens, tokens.length);
-        // Lines that the chat template adds before the completion, such as Qwen3's empty reasoning block, are no steps.
-        int added = Math.max(0, ends.length - steps.count(labelled.reply().text()));
-        return Arrays.copyOfRange(ends, added, ends.length);
+        return steps.ends(tokenizer, tokens, labelled.reply().text());
     }
 
     private TrainingSequence marked(Prompts prompts, TrainingSequence reply, Labelled labelled) {

@@ -54,6 +54,15 @@ public record Steps(String separator) implements Serializable {
     }
 
     /**
+     * Returns the number of tokens up to the end of each step of a completion, [steps]. Lines that the chat template
+     * adds before it, such as Qwen3's empty reasoning block, are no steps.
+     */
+    public int[] ends(Tokenizer tokenizer, int[] tokens, String completion) {
+        int[] ends = ends(tokenizer, tokens, tokens.length);
+        return Arrays.copyOfRange(ends, Math.max(0, ends.length - count(completion)), ends.length);
+    }
+
+    /**
      * Returns the number of tokens up to the end of each given step, [steps]. Steps may contain the separator.
      *
      * @param tokens of the completion; the last step ends with them

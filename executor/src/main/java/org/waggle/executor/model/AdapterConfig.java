@@ -82,7 +82,7 @@ public record AdapterConfig(Lora lora, String base, boolean judges) {
     private static final String SAVED = "modules_to_save";
 
     /** What PEFT calls the head of a judge, whatever the model has. */
-    private static final Set<String> HEADS = Set.of("score", "classifier");
+    private static final Set<String> HEADS = Set.of("score", "classifier", "pre_classifier");
 
     private static final String UNKNOWN = "off: Waggle doesn't know it; " + MERGE;
 

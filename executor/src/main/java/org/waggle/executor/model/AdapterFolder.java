@@ -11,6 +11,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -52,14 +53,14 @@ record AdapterFolder(Storage storage, Path folder) {
         ModelSpec spec = base.spec()
                 .with(
                         adapter.lora(),
-                        new AdapterConfig(adapter.lora(), Storage.shown(place), values > 0)
-                                .beside(values == 0 ? tokenizer.files() : judging(tokenizer.files())));
+                        new AdapterConfig(adapter.lora(), Storage.shown(place), values > 0).beside(tokenizer.files()));
         TokenizerCache.prompts(spec);
-        return new Model(
+        Model model = new Model(
                 spec,
                 new ModelFolder(storage, folder).stored(WeightFiles.ADAPTER, spec.trained(), AdapterConfig.FILE),
                 base.weights(),
                 tokenizer.hints());
+        return values == 0 ? model : model.with(classifier(spec));
     }
 
     /** Values that a judge's adapter says; 0 for one that writes. */
@@ -72,12 +73,13 @@ record AdapterFolder(Storage storage, Path folder) {
         }
     }
 
-    /** Files with the configuration beside the adapter: how it was given problems isn't its base's to say. */
-    private Map<String, String> judging(Map<String, String> files) {
+    /** Waggle saves a classifier's configuration with its adapter. PEFT doesn't, so the padding token is inferred. */
+    private ClassifierConfig classifier(ModelSpec spec) {
         if (storage.exists(new Path(folder, ModelFolder.CONFIG))) {
-            files.put(ModelFolder.CONFIG, new ModelFolder(storage, folder).text(ModelFolder.CONFIG));
+            return ClassifierConfig.of(
+                    Map.of(ModelFolder.CONFIG, new ModelFolder(storage, folder).text(ModelFolder.CONFIG)));
         }
-        return files;
+        return ClassifierConfig.of(spec.files()).imported().withPadding(RewardModels.padding(spec));
     }
 
     /** The small files of the model that it makes of its base. */

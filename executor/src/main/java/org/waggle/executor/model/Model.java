@@ -8,6 +8,8 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.ModelConfig;
@@ -107,8 +109,18 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return weights instanceof StoredWeights stored ? new Model(spec, stored.with(critic), base, hints) : this;
     }
 
+    /** Returns this model with another prompt format. */
+    public Model with(PromptRecipe prompts) {
+        return new Model(spec.with(prompts), weights, base, hints);
+    }
+
+    /** Returns this classifier with another configuration. */
+    Model with(ClassifierConfig config) {
+        return new Model(spec.with(spec.adapter(), config.into(spec.files())), weights, base, hints);
+    }
+
     /** This model by the name of a node that trains it. */
-    Model named(String node) {
+    public Model named(String node) {
         return new Model(spec.named(node), weights, base, hints);
     }
 
@@ -132,11 +144,14 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         int end = tokenizer.endOfSequence();
         int padding = tokenizer.padding();
         String config = ModelConfig.write(shape, end, padding);
-        return Map.of(
+        Map<String, String> files = Map.of(
                 Tokenizer.RULES_FILE, tokenizer.rules(),
                 Tokenizer.CONFIG_FILE, tokenizer.config(shape.maxPositions()),
-                ModelFolder.CONFIG, shape.speaks() ? config : ModelConfig.asJudge(config, shape.values(), "plain"),
+                ModelFolder.CONFIG, config,
                 ModelFolder.GENERATION, generation(end, padding));
+        return shape.speaks()
+                ? files
+                : ClassifierConfig.of(files).withHead(shape.values()).into(files);
     }
 
     private static String generation(int endOfSequence, int padding) {

@@ -1,11 +1,11 @@
 package org.waggle.executor.model;
 
-import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderPolicy;
 import org.waggle.executor.policy.OpenPolicy;
 
@@ -26,8 +26,15 @@ public record ModelExport(Storage storage, Path folder) {
         }
     }
 
-    /** Writes an open model; an adapter is part of its weights. */
-    public void write(OpenPolicy model) {
+    /** Writes a model with its prompt settings. An adapter is merged into its base. */
+    public void write(Model model) {
+        try (OpenPolicy opened =
+                model.open(ComputeSettings.cpu(Runtime.getRuntime().availableProcessors(), 1))) {
+            writeFiles(opened);
+        }
+    }
+
+    private void writeFiles(OpenPolicy model) {
         DecoderPolicy policy = model.policy();
         long size = policy.layout().size();
         try (WeightFilesWriter writer = WeightFilesWriter.create(
@@ -43,8 +50,6 @@ public record ModelExport(Storage storage, Path folder) {
             }
             writer.finish();
         }
-        ModelFolder.whole(model.spec())
-                .forEach(
-                        (name, text) -> storage.replace(new Path(folder, name), text.getBytes(StandardCharsets.UTF_8)));
+        ModelFolder.whole(model.spec()).forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
     }
 }

@@ -1,11 +1,14 @@
 package org.waggle.executor.model;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -14,10 +17,12 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.ChatTemplate;
@@ -37,6 +42,9 @@ public record ModelFolder(Storage storage, Path folder) {
     /** How it generates by default. */
     public static final String GENERATION = Tokenizer.GENERATION_FILE;
 
+    /** The SentencePiece model, which only converters read. Its bytes are held as ISO 8859-1 characters. */
+    static final String SENTENCEPIECE = "tokenizer.model";
+
     private static final long LARGEST_TEXT_BYTES = 1L << 27;
 
     private static final int MOST_TEMPLATES = 100;
@@ -50,6 +58,7 @@ public record ModelFolder(Storage storage, Path folder) {
             "added_tokens.json",
             "vocab.json",
             "merges.txt",
+            SENTENCEPIECE,
             ChatTemplate.FILE,
             "chat_template.json");
 
@@ -60,15 +69,50 @@ public record ModelFolder(Storage storage, Path folder) {
      * @throws RunException if a file is missing or damaged, or the weights aren't those of the configuration
      */
     public Model model(String name, PromptRecipe prompts) {
-        if (storage.exists(new Path(folder, AdapterConfig.FILE))) {
-            return new AdapterFolder(storage, folder).model(name, prompts);
+        Model model = storage.exists(new Path(folder, AdapterConfig.FILE))
+                ? new AdapterFolder(storage, folder).model(name, prompts)
+                : fullModel(name, prompts);
+        DecoderShape shape = model.spec().shape();
+        if (shape.speaks()) {
+            return model;
         }
+        ClassifierConfig stored = ClassifierConfig.of(model.spec().files());
+        ClassifierConfig config = stored.hasLabels() ? stored : stored.withLabels(shape.values());
+        // Earlier releases left the configuration untouched when they fine-tuned a published classifier.
+        boolean isUnmarked = !config.isTrainedHere() && run().isPresent();
+        return model.with(isUnmarked ? config.scoredAt(ScoredToken.END_OF_TURN) : config);
+    }
+
+    /** Returns the run that has this folder in one of its checkpoints. */
+    Optional<RunFolder> run() {
+        return Optional.ofNullable(folder.getParent())
+                .filter(checkpoint -> checkpoint.getName().matches("step-\\d+"))
+                .map(Path::getParent)
+                .map(Path::getParent)
+                .map(RunFolder::new)
+                .filter(run -> storage.exists(run.recipe()));
+    }
+
+    /** Where a classifier's configuration has no labels, the rows of its head give their number. */
+    private DecoderShape shape() {
+        String config = text(CONFIG);
+        DecoderShape shape = ModelConfig.read(config, new Path(folder, CONFIG).toString());
+        if (shape.speaks() || ClassifierConfig.of(Map.of(CONFIG, config)).hasLabels()) {
+            return shape;
+        }
+        try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
+            long[] head = files.spec(ParameterLayout.VALUES).shape();
+            return head.length == 2 && head[0] >= 1 && head[1] == shape.hidden() ? shape.asJudge((int) head[0]) : shape;
+        }
+    }
+
+    private Model fullModel(String name, PromptRecipe prompts) {
         if (!storage.exists(new Path(folder, CONFIG))) {
             throw RunException.input(
                     "Cannot read model %s: %s (must be a folder in Hugging Face layout; a published model comes by: hf download ORGANIZATION/NAME --local-dir FOLDER)",
                     folder, storage.exists(folder) ? "it has no " + CONFIG : "there is no such folder");
         }
-        DecoderShape shape = ModelConfig.read(text(CONFIG), new Path(folder, CONFIG).toString());
+        DecoderShape shape = shape();
         StoredWeights stored =
                 stored(WeightFiles.MODEL, ParameterLayout.of(shape).parameters(), CONFIG);
         if (shape.speaks() && shape.tiedEmbeddings()) {
@@ -117,9 +161,9 @@ public record ModelFolder(Storage storage, Path folder) {
                         .filter(parameter -> !parameter.name().equals(ParameterLayout.VALUES))
                         .toList(),
                 CONFIG);
-        String style = prompts instanceof PromptRecipe.Chat ? "chat" : "plain";
-        Map<String, String> files = new TreeMap<>(opened.spec().files());
-        files.computeIfPresent(CONFIG, (file, json) -> ModelConfig.asJudge(json, values, style));
+        Map<String, String> files = ClassifierConfig.of(opened.spec().files())
+                .withHead(values)
+                .into(opened.spec().files());
         ModelSpec spec = new ModelSpec(name, judge, files, prompts, new AdapterRecipe.None());
         return new Model(spec, stored, stored);
     }
@@ -132,7 +176,7 @@ public record ModelFolder(Storage storage, Path folder) {
     }
 
     /** What lies beside the weights that are trained of a model: an adapter has its own configuration instead. */
-    public static Map<String, String> small(ModelSpec spec) {
+    public static Map<String, byte[]> small(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
         if (spec.adapter() instanceof Lora) {
             files.remove(GENERATION);
@@ -140,19 +184,26 @@ public record ModelFolder(Storage storage, Path folder) {
         if (spec.adapter() instanceof Lora && spec.shape().speaks()) {
             files.remove(CONFIG);
         }
-        return inFloat32(files);
+        return encoded(files, spec);
     }
 
     /** What lies beside all weights of a model, an adapter merged. */
-    static Map<String, String> whole(ModelSpec spec) {
+    static Map<String, byte[]> whole(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
         files.remove(AdapterConfig.FILE);
-        return inFloat32(files);
+        return encoded(files, spec);
     }
 
-    private static Map<String, String> inFloat32(Map<String, String> files) {
+    private static Map<String, byte[]> encoded(Map<String, String> files, ModelSpec spec) {
         files.computeIfPresent(CONFIG, (name, json) -> ModelConfig.withDtype(json, "float32"));
-        return files;
+        SavedSettings.promptsFile(spec).ifPresent(yaml -> files.put(SavedSettings.PROMPTS_FILE, yaml));
+        Map<String, byte[]> encoded = new TreeMap<>();
+        files.forEach((name, text) -> encoded.put(name, text.getBytes(charset(name))));
+        return encoded;
+    }
+
+    private static Charset charset(String name) {
+        return name.equals(SENTENCEPIECE) ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8;
     }
 
     /**
@@ -226,6 +277,6 @@ public record ModelFolder(Storage storage, Path folder) {
             throw RunException.input(
                     "Cannot read %s: it has %d bytes (must be at most %d)", file, bytes, LARGEST_TEXT_BYTES);
         }
-        return new String(storage.read(file), StandardCharsets.UTF_8);
+        return new String(storage.read(file), charset(name));
     }
 }

@@ -20,6 +20,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ScoredToken;
 
 /** The models that a recipe names. */
 public final class Models {
@@ -27,6 +28,10 @@ public final class Models {
 
     /** The model that each node trains, by the node's name. */
     public static List<Model> ofNodes(Recipe recipe, Storage storage) {
+        return ofNodes(recipe, storage, ScoredToken.LAST);
+    }
+
+    private static List<Model> ofNodes(Recipe recipe, Storage storage, ScoredToken token) {
         List<PhaseRecipe> phases = recipe.phases();
         String name = phases.get(phases.size() - 1).model();
         if (!recipe.nodes().isEmpty()) {
@@ -41,6 +46,7 @@ public final class Models {
                 .forEach((node, settings) ->
                         models.add(opened.computeIfAbsent(settings.model(), model -> open(model, recipe, storage))
                                 .named(node)));
+        models.replaceAll(model -> model.spec().shape().speaks() ? model : RewardModels.forTraining(model, token));
         return models;
     }
 
@@ -49,7 +55,7 @@ public final class Models {
      * an adapter has another one beside it than its base.
      */
     public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
-        List<Model> models = ofNodes(recipe, storage);
+        List<Model> models = ofNodes(recipe, storage, RewardModels.scoredToken(storage, folder));
         if (models.stream().allMatch(model -> model.hints().isEmpty())) {
             return models;
         }

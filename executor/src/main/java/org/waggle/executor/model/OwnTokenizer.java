@@ -45,6 +45,8 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         Map<String, String> all = new TreeMap<>(tokenizer);
         all.keySet().removeAll(OF_THE_WEIGHTS);
         OF_THE_WEIGHTS.stream().filter(files::containsKey).forEach(name -> all.put(name, files.get(name)));
+        // Added tokens don't change the SentencePiece model, and many adapters are saved without it.
+        all.computeIfAbsent(ModelFolder.SENTENCEPIECE, files::get);
         return all;
     }
 

@@ -9,8 +9,6 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -124,22 +122,6 @@ public record RunFolders(Storage storage) {
                 .map(path -> path.getParent().toString())
                 .distinct()
                 .toList();
-    }
-
-    /** The model of {@link #modelFolder}, which is given prompts as a recipe says of the node. */
-    public Model model(String source, ModelChoice choice, Recipe recipe) {
-        Path folder = modelFolder(source, choice);
-        return new ModelFolder(storage, folder).model("policy", recipe.prompts(folder.getName()));
-    }
-
-    /** The model of {@link #modelFolder}, which is given prompts as it is said. */
-    public Model model(String source, ModelChoice choice, PromptRecipe prompts) {
-        Path folder = modelFolder(source, choice);
-        Model model = new ModelFolder(storage, folder).model("policy", prompts);
-        // Of its own checkpoint a run has said it when it began.
-        return folder.equals(storage.qualified(source))
-                ? model
-                : new Model(model.spec(), model.weights(), model.base());
     }
 
     private boolean isModel(Path folder) {

@@ -14,6 +14,7 @@ public final class PolicyCache {
     private static final PolicyCache SHARED = new PolicyCache();
 
     private final Map<PolicyKey, Entry> entries = new HashMap<>();
+    private String currentRun = "";
 
     /** A policy and the number of its users. */
     private static final class Entry {
@@ -46,6 +47,17 @@ public final class PolicyCache {
         return new Held(acquire(key, open));
     }
 
+    /** Holds a model that is not trained, such as a reward model. It is closed with the current run's policies. */
+    public synchronized Held holdFrozen(String name, Supplier<OpenPolicy> open) {
+        return hold(new PolicyKey(currentRun, name, 0, 0, false), open);
+    }
+
+    /** Makes a run the current one, and closes the unused models of all others. Holding a policy implies its run. */
+    public synchronized void enter(String run) {
+        currentRun = run;
+        closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));
+    }
+
     /** The right to use a policy; closed once. */
     public final class Held implements AutoCloseable {
         private final Entry entry;
@@ -71,6 +83,7 @@ public final class PolicyCache {
     }
 
     private synchronized Entry acquire(PolicyKey key, Supplier<OpenPolicy> open) {
+        currentRun = key.run();
         Entry entry = entries.get(key);
         if (entry == null) {
             closeIf(entries.entrySet().iterator(), held -> held.getKey().isOutdatedBy(key));

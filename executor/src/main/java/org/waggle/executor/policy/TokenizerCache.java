@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.tokenizer.Pooling;
 import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -31,7 +34,12 @@ public final class TokenizerCache {
 
     /** How a model reads problems; its tokenizer is owned by the cache. */
     public static Prompts prompts(ModelSpec spec) {
-        return prompts(spec.files(), spec.prompts());
+        Prompts prompts = prompts(spec.files(), spec.prompts());
+        if (spec.shape().speaks()) {
+            return prompts;
+        }
+        ClassifierConfig config = ClassifierConfig.of(spec.files());
+        return config.scoredToken() == ScoredToken.LAST ? prompts.pooled(new Pooling(config.padding())) : prompts;
     }
 
     /** How a model with these files reads problems; its tokenizer is owned by the cache. */

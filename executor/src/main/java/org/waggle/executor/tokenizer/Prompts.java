@@ -41,6 +41,7 @@ public final class Prompts {
     private final Optional<PromptRecipe.Chat> settings;
     private final Map<String, JsonNode> variables = new TreeMap<>();
     private final Clock clock;
+    private final Optional<Pooling> pooling;
 
     /**
      * The prompts of a model, on {@link #DAY}.
@@ -51,10 +52,16 @@ public final class Prompts {
      * @throws RunException if they are to become chats, and the model has no template
      */
     public Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe) {
-        this(tokenizer, template, recipe, DAY);
+        this(tokenizer, template, recipe, DAY, Optional.empty());
     }
 
-    private Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe, Clock clock) {
+    private Prompts(
+            Tokenizer tokenizer,
+            Optional<ChatTemplate> template,
+            PromptRecipe recipe,
+            Clock clock,
+            Optional<Pooling> pooling) {
+        this.pooling = pooling;
         this.recipe = recipe;
         this.clock = clock;
         this.tokenizer = tokenizer;
@@ -68,7 +75,12 @@ public final class Prompts {
 
     /** The same prompts as they are written today: for what a person asks, not for what a run learns. */
     public Prompts today() {
-        return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()));
+        return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()), pooling);
+    }
+
+    /** Returns the prompts of a reward model, which reads a problem and its completion as one text, to its end. */
+    public Prompts pooled(Pooling rule) {
+        return new Prompts(tokenizer, template, recipe, clock, Optional.of(rule));
     }
 
     /** Whether the chat template asks for the day when it writes a problem. */
@@ -113,6 +125,9 @@ public final class Prompts {
 
     /** Returns a problem and its completion as passages, of which only the completion is trained. */
     public List<Passage> reply(Problem problem, String text) {
+        if (pooling.isPresent()) {
+            return pooling.get().passages(tokens(problem), whole(problem, text));
+        }
         if (!isChat(problem)) {
             return plain(problem, text);
         }
@@ -129,6 +144,9 @@ public final class Prompts {
      * @throws RunException if no turn is left
      */
     public List<Passage> conversation(Problem problem, String text) {
+        if (pooling.isPresent()) {
+            return reply(problem, text);
+        }
         if (trains(problem, ReservedExtra.WHOLE_TEXT)) {
             int[] document = ended(tokens(problem));
             return List.of(
@@ -143,6 +161,14 @@ public final class Prompts {
         JsonNode messages = chat.path(MESSAGES);
         int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
         return trained(chat, message -> message >= first && !Messages.isMasked(messages.get(message)));
+    }
+
+    /** Tokenizes as TRL's RewardTrainer does: the rendered conversation, or the joined text with EOS. */
+    private int[] whole(Problem problem, String text) {
+        return isChat(problem)
+                ? tokenizer.encode(
+                        render(chat(problem, completion(problem, text)).put(GENERATION, false)))
+                : ended(tokenizer.encodeSequence(problem.prompt() + text));
     }
 
     private List<Passage> trained(ObjectNode chat, IntPredicate messages) {

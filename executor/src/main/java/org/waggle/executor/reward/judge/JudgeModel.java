@@ -1,31 +1,29 @@
 package org.waggle.executor.reward.judge;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
+import java.util.function.Function;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.model.Model;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.inference.SharedModels;
 import org.waggle.executor.model.ModelChoice;
-import org.waggle.executor.model.ModelFolder;
-import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
-import org.waggle.executor.tokenizer.ChatTemplate;
 
 /**
- * A model that judges, and how it is opened: judges that say the same here share one open model.
+ * A model that a reward loads. Rewards with equal settings share one open copy.
  *
  * @param source name of a model of the recipe, a run or a folder
- * @param answer what it judges by
- * @param prompting how it is given a text
+ * @param answer which head it must have
+ * @param prompting its prompt format
  * @param variables further variables of its chat template, each as JSON
  * @param precision type of its weights
- * @param threads threads of a call on the processor
+ * @param threads CPU threads of one call
  */
 public record JudgeModel(
         String source,
@@ -34,24 +32,41 @@ public record JudgeModel(
         Map<String, String> variables,
         Precision precision,
         int threads) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Sequences that an LLM judge decodes at once. */
+    public static final int SLOTS = 32;
 
-    /** What a model judges by. */
+    /** Tokens of one forward pass of a reward model. */
+    public static final int MICRO_BATCH_TOKENS = 4096;
+
+    /** What a score is derived from. */
     public enum Answer {
-        /** The values of a classifier. */
+        /** The logits of a classifier. */
         VALUES,
-        /** What a language model writes. */
+        /** Text that a language model generates. */
         WORDS
     }
 
     /**
-     * The model without its weights.
+     * Reads the model without its weights.
      *
-     * @throws RunException if it isn't there, or doesn't answer so
+     * @throws RunException if it is missing or has the wrong head
      */
-    public Model read(Storage storage) {
-        Model model = new RunFolders(storage).model(source, ModelChoice.NEWEST, new PromptRecipe.Plain());
-        ModelSpec spec = model.spec();
+    public InferenceModel read(Storage storage) {
+        InferenceModel model =
+                new ModelLoader(storage).read(source, ModelChoice.NEWEST).in(precision);
+        requireHead(model.spec());
+        boolean isChat = prompting == Prompting.AUTO
+                ? model.spec().prompts() instanceof PromptRecipe.Chat
+                : prompting == Prompting.CHAT;
+        return isChat ? model.chat("", variables) : model.plain();
+    }
+
+    /**
+     * Validates that a model has the head that the reward needs.
+     *
+     * @throws RunException if it has the other one
+     */
+    public void requireHead(ModelSpec spec) {
         if (answer == Answer.VALUES && spec.shape().speaks()) {
             throw RunException.input(
                     "Cannot judge with model %s: it has no values (must be trained by a phase reward-model, or be a classifier; one that answers in words is a reward of type judge)",
@@ -61,33 +76,17 @@ public record JudgeModel(
             throw RunException.input(
                     "Cannot judge with model %s: it has no words, only values (it is a reward of type model)", source);
         }
-        PromptRecipe prompts = isChat(spec) ? new PromptRecipe.Chat("", variables) : new PromptRecipe.Plain();
-        return new Model(spec.with(prompts), model.weights(), model.base());
     }
 
-    /** The same that lies elsewhere. */
+    /** Returns the same settings for a model in another folder. */
     public JudgeModel at(String folder) {
         return new JudgeModel(folder, answer, prompting, variables, precision, threads);
     }
 
-    private boolean isChat(ModelSpec spec) {
-        JsonNode config = config(spec);
-        return switch (prompting) {
-            case CHAT -> true;
-            case PLAIN -> false;
-            case AUTO ->
-                config.has(ModelConfig.PROMPTS)
-                        ? config.path(ModelConfig.PROMPTS).asText().equals("chat")
-                        : ChatTemplate.of(spec.files()).isPresent();
-        };
-    }
-
-    /** What {@code config.json} says. */
-    static JsonNode config(ModelSpec spec) {
-        try {
-            return JSON.readTree(spec.files().getOrDefault(ModelFolder.CONFIG, "{}"));
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read %s: not JSON (%s)", ModelFolder.CONFIG, e.getOriginalMessage());
+    /** Calls a function with the open model, on the calling task's device. */
+    <R> R use(Function<OpenPolicy, R> work) {
+        try (PolicyCache.Held held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
+            return work.apply(held.policy());
         }
     }
 }

@@ -18,11 +18,10 @@ import org.waggle.executor.rollout.CollectedRollout;
  * @param model which one
  */
 record LocalGenerator(JudgeModel model) implements TextGenerator {
-    private static final int SLOTS = 32;
 
     @Override
     public List<List<Reply>> replies(List<Question> questions, SamplingSettings settings) {
-        return OpenJudges.use(model, judge -> replies(judge.policy(), questions, settings));
+        return model.use(policy -> replies(policy, questions, settings));
     }
 
     private static List<List<Reply>> replies(OpenPolicy policy, List<Question> questions, SamplingSettings settings) {
@@ -44,7 +43,8 @@ record LocalGenerator(JudgeModel model) implements TextGenerator {
             replies.add(List.of());
             requests.add(new Sampler.Request(problem, tokens, 0, question.replies(), question.seed(), 0));
         }
-        List<List<Completion>> completions = CollectedRollout.of(policy, requests, settings, SLOTS, session -> session);
+        List<List<Completion>> completions =
+                CollectedRollout.of(policy, requests, settings, JudgeModel.SLOTS, session -> session);
         for (int i = 0; i < completions.size(); i++) {
             replies.set(
                     places.get(i),

@@ -1,10 +1,19 @@
 package org.waggle.executor.reward.judge;
 
 import java.util.Optional;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
+import org.waggle.executor.policy.ModelSpec;
 
 /** A reward that asks a model, which may be one of the recipe's. */
 public interface ModelJudge extends Reward {
     /** The model that is opened in each process that scores; none if a server has it. */
     Optional<JudgeModel> asked();
+
+    /**
+     * Validates the reward's settings against its model.
+     *
+     * @throws RunException if they don't fit
+     */
+    default void validate(ModelSpec spec) {}
 }

@@ -1,40 +1,33 @@
 package org.waggle.executor.reward.judge;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Problem;
-import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
-import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.gradient.Replies;
-import org.waggle.executor.gradient.SequenceValues;
-import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.PromptTemplate;
+import org.waggle.executor.task.Rephrased;
 
 /**
- * What a reward model says of a reply: its first value where the text ends. Each process opens the model once, when it
- * is first asked.
+ * Scores a completion with a sequence classifier, at the last non-padding token of the rendered conversation.
  *
- * <p>The same text has the same score in whatever company, as batches are cut group by group.
+ * <p>Batches are cut group by group, so a score doesn't depend on other groups.
  */
-@Doc("What a reward model says of a reply: one that a phase reward-model has trained, or a published classifier.")
+@Doc("The score of a reward model: one that a phase reward-model has trained, or a published classifier.")
 public record ModelReward(
         @Doc(
                 "Name of a model that an earlier phase trains, a finished run that trained one, or a folder in Hugging Face layout (…ForSequenceClassification).")
@@ -56,9 +49,20 @@ public record ModelReward(
         @Default("1") @Doc("Threads of a call on the processor.")
         int threads,
 
-        @Default("mean")
+        @Later
+        @Default("\"\"")
+        @Doc("Label of a classifier that is rewarded, by name or index; required if it has several.")
+        String label,
+
+        @Later
+        @Default("logit")
         @Doc(
-                "What several heads make together: mean, least, or deviation, which is how much they disagree; first takes the first alone, as of a classifier with several labels.")
+                "What the score is: logit, probability (a softmax over exclusive labels, else a sigmoid) or log-probability.")
+        Output output,
+
+        @Default("auto")
+        @Doc(
+                "How several heads are combined: mean, least, deviation (their disagreement) or first; auto is the mean of an ensemble that Waggle trained.")
         Heads heads,
 
         @Default("\"\"")
@@ -71,7 +75,15 @@ public record ModelReward(
                 "What the values of steps make together: least, mean, last, share of those above 0, or product of the probabilities that they are right.")
         OfSteps ofSteps)
         implements ModelJudge {
-    private static final int MICRO_BATCH_TOKENS = 4096;
+    /** The scale of the score. */
+    public enum Output {
+        /** The raw output of the head. */
+        LOGIT,
+        /** The label's probability, in [0, 1]. */
+        PROBABILITY,
+        /** The natural logarithm of that probability. */
+        LOG_PROBABILITY
+    }
 
     /** How the model is given a problem. */
     public enum Prompting {
@@ -85,6 +97,8 @@ public record ModelReward(
 
     /** How the values of several heads become one. */
     public enum Heads {
+        /** The mean of an ensemble; a classifier with several labels is rejected. */
+        AUTO,
         /** Their mean. */
         MEAN,
         /** The lowest: what is liked by some alone gains nothing. */
@@ -96,7 +110,7 @@ public record ModelReward(
 
         double of(double[] values) {
             return switch (this) {
-                case MEAN -> Moments.of(values).mean();
+                case AUTO, MEAN -> Moments.of(values).mean();
                 case LEAST -> DoubleStream.of(values).min().orElseThrow();
                 case DEVIATION -> Moments.of(values).deviation();
                 case FIRST -> values[0];
@@ -137,6 +151,12 @@ public record ModelReward(
         Check.that(!model.isBlank(), "model", "''", "must be a run or the folder of a model");
         PromptTemplate.check(prompt, "prompt");
         Check.that(threads >= 1, "threads", threads, "must be >= 1");
+        Check.that(label.isEmpty() || heads == Heads.AUTO, "label", label, "must not be set together with heads");
+    }
+
+    @Override
+    public void validate(ModelSpec spec) {
+        ScoreHead.of(this, spec);
     }
 
     @Override
@@ -150,7 +170,8 @@ public record ModelReward(
 
     @Override
     public Reward asking(UnaryOperator<String> found) {
-        return new ModelReward(found.apply(model), prompts, prompt, precision, threads, heads, separator, ofSteps);
+        return new ModelReward(
+                found.apply(model), prompts, prompt, precision, threads, label, output, heads, separator, ofSteps);
     }
 
     @Override
@@ -162,14 +183,14 @@ public record ModelReward(
         return prompt.contains("{answer}");
     }
 
-    /** What the judge is asked; of a conversation it is told the question alone, where more than that is said. */
+    /** Applies the prompt template to the last user message. */
     private Problem asked(Problem problem) {
         if (prompt.equals("{prompt}")) {
             return problem;
         }
         String answer = comparesWithAnswer() ? problem.answerFor("model") : "";
         String text = new PromptTemplate(prompt).filled(Map.of("prompt", problem.prompt(), "answer", answer));
-        return new Problem(problem.id(), text, problem.answer(), problem.extra());
+        return Rephrased.of(problem, text);
     }
 
     @Override
@@ -184,51 +205,7 @@ public record ModelReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return OpenJudges.use(opened(), judge -> {
-            Replies replies = new Replies(judge.policy().prompts());
-            Problem asked = asked(group.problem());
-            List<TrainingSequence> sequences = group.completions().stream()
-                    .map(completion -> replies.reply(asked, completion.text()))
-                    .toList();
-            sequences.forEach(judge::requireFits);
-            float[][][] values =
-                    new SequenceValues(MICRO_BATCH_TOKENS).of(judge.policy().policy(), sequences);
-            double[] scores = new double[values.length];
-            double[][] ofEach = new double[values.length][0];
-            List<Remark> remarks = new ArrayList<>();
-            for (int i = 0; i < scores.length; i++) {
-                float[][] said = values[i];
-                int[] ends = ends(judge, sequences.get(i));
-                double[] steps = IntStream.of(ends)
-                        .mapToDouble(end -> heads.of(
-                                Stream.of(said).mapToDouble(value -> value[end]).toArray()))
-                        .toArray();
-                scores[i] = together(steps);
-                ofEach[i] = separator.isEmpty() ? ofEach[i] : steps;
-                remarks.add(remark(said, ends));
-            }
-            return new Scores(scores, ofEach, remarks);
-        });
-    }
-
-    private double together(double[] steps) {
-        return separator.isEmpty() ? steps[0] : ofSteps.of(steps);
-    }
-
-    /** What each of several heads says of a reply, as a list in JSON: the table of samples has it for queries. */
-    private Remark remark(float[][] said, int[] ends) {
-        double[] each = Stream.of(said)
-                .mapToDouble(head -> together(
-                        IntStream.of(ends).mapToDouble(end -> head[end]).toArray()))
-                .toArray();
-        return each.length == 1 ? Remark.NONE : new Remark(Arrays.toString(each), "");
-    }
-
-    /** Tokens of a reply up to where it is judged, [steps]. */
-    private int[] ends(OpenJudge judge, TrainingSequence reply) {
-        int end = judge.end(reply);
-        return separator.isEmpty()
-                ? new int[] {end}
-                : new Steps(separator).ends(judge.policy().tokenizer(), reply.tokens(), end);
+        List<String> texts = group.completions().stream().map(Completion::text).toList();
+        return opened().use(open -> new RewardScorer(this, open).score(asked(group.problem()), texts));
     }
 }

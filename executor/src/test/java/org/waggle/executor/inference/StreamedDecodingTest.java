@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.executor.inference;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.Draw;
 
 class StreamedDecodingTest {
     private static final SamplingSettings GREEDY = new SamplingSettings(0, 0, 1, 0, 64);

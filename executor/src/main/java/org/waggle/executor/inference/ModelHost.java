@@ -1,4 +1,4 @@
-package org.waggle.executor.model;
+package org.waggle.executor.inference;
 
 import java.util.OptionalInt;
 import java.util.ServiceLoader;

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.executor.inference;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Completion;
-import org.waggle.common.data.Precision;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -18,9 +17,6 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
-import org.waggle.executor.engine.Activations;
-import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.CollectedRollout;
@@ -28,42 +24,38 @@ import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A model open in this process, for commands that need no Spark.
+ * Generates completions in this process, without Spark. Closing it closes the model.
  *
  * @param policy the open model
  */
-record LocalModel(OpenPolicy policy) implements AutoCloseable {
+public record Generator(OpenPolicy policy) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int SLOTS = 32;
-    private static final int HEAD_CHUNK = 4096;
 
-    /** @param gpu the GPU to compute on; empty for the CPU */
-    static LocalModel open(Model model, Precision precision, OptionalInt gpu) {
-        int threads = Runtime.getRuntime().availableProcessors();
-        return open(model, new ComputeSettings(gpu, threads, threads, HEAD_CHUNK, Activations.KEPT, precision));
-    }
-
-    static LocalModel open(Model model, ComputeSettings settings) {
-        if (!model.spec().shape().speaks()) {
-            throw RunException.input(
-                    "Cannot write with this model: it is a judge (ask it by: waggle reward '{type: model, model: …}')");
-        }
-        model.hints().forEach(hint -> System.err.println("hint: " + hint));
-        return new LocalModel(model.open(settings));
+    /**
+     * Opens a language model on all CPU cores, or on a GPU.
+     *
+     * @param hints receives the hints about the model
+     * @throws RunException if it has no LM head
+     */
+    public static Generator open(InferenceModel model, OptionalInt gpu, Consumer<String> hints) {
+        model.requireLanguageModel();
+        model.model().hints().forEach(hints);
+        return new Generator(model.open(gpu, Runtime.getRuntime().availableProcessors()));
     }
 
     /** The same model, whose chats are of today. */
-    LocalModel today() {
-        return new LocalModel(policy.today());
+    public Generator today() {
+        return new Generator(policy.today());
     }
 
     /** Whether it comes with a chat template. */
-    boolean isMadeForChats() {
+    public boolean isMadeForChats() {
         return ChatTemplate.of(policy.spec().files()).isPresent();
     }
 
     /** How the model generates by default: older folders say it in the file that says how it is built. */
-    JsonNode generation() {
+    public JsonNode generation() {
         Map<String, String> files = policy.spec().files();
         try {
             return JSON.readTree(
@@ -75,7 +67,7 @@ record LocalModel(OpenPolicy policy) implements AutoCloseable {
     }
 
     /** Tokens that fit behind the longest of some prompts. */
-    int room(List<Problem> problems) {
+    public int room(List<Problem> problems) {
         return policy.spec().shape().maxPositions()
                 - problems.stream()
                         .mapToInt(problem -> policy.prompts().tokens(problem).length)
@@ -84,12 +76,12 @@ record LocalModel(OpenPolicy policy) implements AutoCloseable {
     }
 
     /** Completions of problems, [problems][samples], in the order of the problems. */
-    List<List<Completion>> complete(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
+    public List<List<Completion>> complete(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
         return sampled(problems, samples, settings, seed, session -> session);
     }
 
     /** One completion of one problem, its text handed over as it grows; the same as {@link #complete} gives. */
-    void stream(Problem problem, SamplingSettings settings, Seed seed, Consumer<String> sink) {
+    public void stream(Problem problem, SamplingSettings settings, Seed seed, Consumer<String> sink) {
         List<StreamedDecoding> streamed = new ArrayList<>();
         List<List<Completion>> completions = sampled(List.of(problem), 1, settings, seed, session -> {
             int longest =

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.executor.inference;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,0 +1,57 @@
+package org.waggle.common.recipe;
+
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.ComponentRegistry;
+
+/** Reads and writes the prompt settings of a trained model, without needing the components of its recipe. */
+public final class StoredPrompts {
+    private static final String KEY = "prompts";
+
+    private StoredPrompts() {}
+
+    /** Returns the settings as YAML with the single key {@code prompts}. */
+    public static String write(PromptRecipe prompts) {
+        return YamlText.of(Map.of(KEY, new RecipeWriter(new ComponentRegistry()).value(PromptRecipe.class, prompts)));
+    }
+
+    /**
+     * Parses what {@link #write} returns.
+     *
+     * @param source name of the file, for messages
+     * @throws RunException if the settings are missing or invalid
+     */
+    public static PromptRecipe read(String source, String yaml) {
+        return prompts(RecipeReader.parsed(source, yaml))
+                .orElseThrow(() -> RunException.input("Missing value: %s, %s", KEY, source));
+    }
+
+    /**
+     * Returns the settings of a node's model in a run's complete recipe; empty if that model has none.
+     *
+     * @param node name of a node, or of a model in a run without nodes
+     */
+    public static Optional<PromptRecipe> ofRun(String source, String yaml, String node) {
+        YamlNode recipe = RecipeReader.parsed(source, yaml);
+        String model = modelOf(recipe, "nodes", node);
+        // A model of type copy has the settings of its original.
+        return entry(recipe, "models", modelOf(recipe, "models", model)).flatMap(StoredPrompts::prompts);
+    }
+
+    private static String modelOf(YamlNode recipe, String section, String name) {
+        return entry(recipe, section, name)
+                .flatMap(entry -> YamlPath.child(entry, "model"))
+                .map(model -> (String) ScalarReader.read(String.class, model, "model"))
+                .orElse(name);
+    }
+
+    private static Optional<YamlNode> entry(YamlNode recipe, String section, String name) {
+        return YamlPath.child(recipe, section).flatMap(entries -> YamlPath.child(entries, name));
+    }
+
+    private static Optional<PromptRecipe> prompts(YamlNode parent) {
+        RecordReader records = new RecordReader(new RecipeSchema(new ComponentRegistry()));
+        return YamlPath.child(parent, KEY).map(node -> (PromptRecipe) records.read(PromptRecipe.class, node, KEY));
+    }
+}

@@ -1,0 +1,142 @@
+package org.waggle.executor.engine;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+
+/** The keys of {@code config.json} that describe a reward model's head and pooling. Immutable. */
+public final class ClassifierConfig {
+    private static final String FILE = "config.json";
+    private static final String PROMPTS = "waggle_prompts";
+    private static final String SCORED_TOKEN = "waggle_scored_token";
+    private static final String PADDING = "pad_token_id";
+    private static final String LABELS = "id2label";
+    private static final String PROBLEM = "problem_type";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final ObjectNode root;
+
+    private ClassifierConfig(ObjectNode root) {
+        this.root = root;
+    }
+
+    /**
+     * Parses the configuration among a model's files.
+     *
+     * @throws RunException if it is not a JSON object
+     */
+    public static ClassifierConfig of(Map<String, String> files) {
+        try {
+            if (JSON.readTree(files.getOrDefault(FILE, "{}")) instanceof ObjectNode root) {
+                return new ClassifierConfig(root);
+            }
+        } catch (JsonProcessingException e) {
+            throw RunException.input("Cannot read %s: not JSON (%s)", FILE, e.getOriginalMessage());
+        }
+        throw RunException.input("Cannot read %s: not a JSON object", FILE);
+    }
+
+    /** Returns a model's files with this configuration. */
+    public Map<String, String> into(Map<String, String> files) {
+        Map<String, String> all = new TreeMap<>(files);
+        all.put(FILE, root.toPrettyString() + "\n");
+        return all;
+    }
+
+    /** Whether Waggle trained the head. Its rows are then an ensemble of reward heads, not classes. */
+    public boolean isTrainedHere() {
+        return root.has(PROMPTS) || root.has(SCORED_TOKEN);
+    }
+
+    /** Whether it was trained on prompts without a chat template. */
+    public boolean hasPlainPrompts() {
+        return root.path(PROMPTS).asText().equals("plain");
+    }
+
+    /** Returns where the score is read. Earlier releases recorded only the prompt format. */
+    public ScoredToken scoredToken() {
+        if (!root.has(SCORED_TOKEN)) {
+            return root.has(PROMPTS) ? ScoredToken.END_OF_TURN : ScoredToken.LAST;
+        }
+        return Stream.of(ScoredToken.values())
+                .filter(token -> token.stored().equals(root.path(SCORED_TOKEN).asText()))
+                .findFirst()
+                .orElseThrow(() -> RunException.input(
+                        "Cannot read %s: %s is %s (must be last or end-of-turn)",
+                        FILE, SCORED_TOKEN, root.path(SCORED_TOKEN)));
+    }
+
+    /** Returns the id of the padding token, or -1 without one. */
+    public int padding() {
+        return root.path(PADDING).asInt(-1);
+    }
+
+    /** Whether it states the number of labels. */
+    public boolean hasLabels() {
+        return root.hasNonNull(LABELS) || root.hasNonNull("num_labels");
+    }
+
+    /** Returns the names of the labels by index, [count]. */
+    public List<String> labels(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(label -> root.path(LABELS).path(String.valueOf(label)).asText("LABEL_" + label))
+                .toList();
+    }
+
+    /** Whether several labels would exclude each other, so that their probabilities are a softmax. */
+    public boolean hasExclusiveLabels() {
+        return !isTrainedHere()
+                && !Set.of("multi_label_classification", "regression")
+                        .contains(root.path(PROBLEM).asText());
+    }
+
+    /** Returns the configuration of the same decoder with a new head: unnamed labels and no padding token. */
+    public ClassifierConfig withHead(int labels) {
+        ObjectNode changed = root.deepCopy();
+        changed.putArray("architectures")
+                .add(Architecture.of(new ConfigNode(root, FILE)).classifier());
+        changed.putNull(PADDING).remove(List.of("num_labels", PROBLEM));
+        return new ClassifierConfig(changed).imported().withLabels(labels);
+    }
+
+    /** Returns it with transformers' default names for a number of labels. */
+    public ClassifierConfig withLabels(int count) {
+        ObjectNode changed = root.deepCopy();
+        ObjectNode names = changed.putObject(LABELS);
+        ObjectNode ids = changed.putObject("label2id");
+        for (int label = 0; label < count; label++) {
+            names.put(String.valueOf(label), "LABEL_" + label);
+            ids.put("LABEL_" + label, label);
+        }
+        return new ClassifierConfig(changed);
+    }
+
+    /** Returns it without Waggle's keys, for a head that another library trained. */
+    public ClassifierConfig imported() {
+        return new ClassifierConfig(root.deepCopy().remove(List.of(PROMPTS, SCORED_TOKEN)));
+    }
+
+    /** Returns it with a padding token. */
+    public ClassifierConfig withPadding(int id) {
+        return new ClassifierConfig(root.deepCopy().put(PADDING, id));
+    }
+
+    /** Returns it with the scored token recorded. */
+    public ClassifierConfig scoredAt(ScoredToken token) {
+        return new ClassifierConfig(root.deepCopy().put(SCORED_TOKEN, token.stored()));
+    }
+
+    /** Returns it with the prompt format and scored token of a training run. */
+    public ClassifierConfig trained(PromptRecipe prompts, ScoredToken token) {
+        String format = prompts instanceof PromptRecipe.Chat ? "chat" : "plain";
+        return new ClassifierConfig(root.deepCopy().put(PROMPTS, format)).scoredAt(token);
+    }
+}

@@ -1,0 +1,78 @@
+package org.waggle.executor.inference;
+
+import java.io.Serializable;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+
+/**
+ * A model that is ready to be opened for inference, in this process or on an executor.
+ *
+ * @param model its files and prompt settings
+ * @param precision type of its weights and activations
+ */
+public record InferenceModel(Model model, Precision precision) implements Serializable {
+    private static final int HEAD_CHUNK_TOKENS = 1024;
+
+    /** Returns its shape, files and prompt settings. */
+    public ModelSpec spec() {
+        return model.spec();
+    }
+
+    /** Overrides the precision. */
+    public InferenceModel in(Precision other) {
+        return new InferenceModel(model, other);
+    }
+
+    /** Passes text prompts to the model without a chat template. */
+    public InferenceModel plain() {
+        return new InferenceModel(model.with(new PromptRecipe.Plain()), precision);
+    }
+
+    /**
+     * Renders text prompts with the chat template, keeping the saved settings that are not overridden.
+     *
+     * @param system system message; empty keeps the saved one
+     * @param variables template variables, each as JSON
+     */
+    public InferenceModel chat(String system, Map<String, String> variables) {
+        PromptRecipe.Chat saved =
+                spec().prompts() instanceof PromptRecipe.Chat chat ? chat : new PromptRecipe.Chat("", Map.of());
+        Map<String, String> merged = new TreeMap<>(saved.variables());
+        merged.putAll(variables);
+        return new InferenceModel(
+                model.with(
+                        new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
+                precision);
+    }
+
+    /**
+     * Validates that the model has an LM head.
+     *
+     * @throws RunException for a classifier
+     */
+    public void requireLanguageModel() {
+        if (!spec().shape().speaks()) {
+            throw RunException.input(
+                    "Cannot write with this model: it is a judge with no LM head (score with: waggle reward '{type: model, model: …}')");
+        }
+    }
+
+    /**
+     * Loads the weights. The caller closes the result; tasks use {@link SharedModels} instead.
+     *
+     * @param gpu index of the GPU; empty for the CPU
+     * @param threads CPU threads of one call
+     */
+    public OpenPolicy open(OptionalInt gpu, int threads) {
+        return model.open(new ComputeSettings(gpu, threads, threads, HEAD_CHUNK_TOKENS, Activations.KEPT, precision));
+    }
+}

@@ -1,0 +1,63 @@
+package org.waggle.executor.inference;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * Finds models for inference, with the prompt settings and the precision that they were trained with.
+ *
+ * @param storage Hadoop's file systems
+ * @param fallback precision of a model folder that records none
+ */
+public record ModelLoader(Storage storage, Precision fallback) {
+    /** A loader that falls back to float32. */
+    public ModelLoader(Storage storage) {
+        this(storage, Precision.FLOAT32);
+    }
+
+    /**
+     * Reads and validates a model without loading its weights.
+     *
+     * @param source a run, a series, or the folder of a model or an adapter
+     * @throws RunException if it is missing or damaged
+     */
+    public InferenceModel read(String source, ModelChoice choice) {
+        Path folder = new RunFolders(storage).modelFolder(source, choice);
+        Model model = new ModelFolder(storage, folder).model(folder.getName(), new PromptRecipe.Plain());
+        ModelSpec spec = model.spec().with(new SavedSettings(storage, folder).prompts(model.spec()));
+        // A run logged the hints about its own model when it began.
+        List<String> hints = folder.equals(storage.qualified(source)) ? model.hints() : List.of();
+        return new InferenceModel(new Model(spec, model.weights(), model.base(), hints), precision(source));
+    }
+
+    /** Reads a model for a recipe's evaluators, with that recipe's prompt settings. */
+    public Model readFor(Recipe recipe, String source, ModelChoice choice) {
+        Model model = read(source, choice).model();
+        return model.with(recipe.prompts(model.spec().name())).named("policy");
+    }
+
+    /** Returns the precision of a run's recipe, else the one saved in a model's folder, else the fallback. */
+    public Precision precision(String source) {
+        RunFolders runs = new RunFolders(storage);
+        return runs.isRun(source)
+                ? new RecipeReader(new ComponentRegistry())
+                        .engine(source + "/recipe.yaml", runs.recipe(source))
+                        .precision()
+                : new SavedSettings(storage, storage.qualified(source))
+                        .precision()
+                        .orElse(fallback);
+    }
+}

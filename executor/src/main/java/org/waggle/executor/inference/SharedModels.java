@@ -1,0 +1,43 @@
+package org.waggle.executor.inference;
+
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.policy.PolicyCache;
+
+/**
+ * The inference models that the tasks of this process share, one copy for each device. They are held in the
+ * {@link PolicyCache} and closed with the policies of the part of a run that used them.
+ *
+ * @param host file systems and device of the calling task
+ * @param cache holds the open models
+ */
+public record SharedModels(ModelHost host, PolicyCache cache) {
+    private static final SharedModels PROCESS = new SharedModels(ModelHost.find(), PolicyCache.shared());
+
+    /** Returns the models of this process. */
+    public static SharedModels ofProcess() {
+        return PROCESS;
+    }
+
+    /**
+     * Returns a model on the calling task's device, loading it on first use.
+     *
+     * @param name identifies the model with its prompt settings and precision
+     * @param threads CPU threads of one call
+     * @param read called only if the model is not open
+     */
+    public PolicyCache.Held hold(String name, int threads, Function<Storage, InferenceModel> read) {
+        OptionalInt gpu = host.gpu();
+        String key = "%s on device %d with %d threads".formatted(name, gpu.orElse(-1), threads);
+        return cache.holdFrozen(key, () -> read.apply(host.storage()).open(gpu, threads));
+    }
+
+    /** As {@link #hold}, for a job outside any run: it first closes the models that nobody is using. */
+    public PolicyCache.Held holdAlone(String name, int threads, InferenceModel model) {
+        synchronized (cache) {
+            cache.enter(name);
+            return hold(name, threads, storage -> model);
+        }
+    }
+}

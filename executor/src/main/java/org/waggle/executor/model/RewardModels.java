@@ -1,0 +1,45 @@
+package org.waggle.executor.model;
+
+import java.nio.charset.StandardCharsets;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/** Decides the scored token and the padding token of the reward models that a run trains. */
+public final class RewardModels {
+    private RewardModels() {}
+
+    /** Records in a new run's folder, before its recipe is written, that it trains at {@link ScoredToken#LAST}. */
+    public static void markNewRun(Recipe recipe, Storage storage, RunFolder folder) {
+        if (recipe.phases().stream().anyMatch(phase -> !phase.objective().trainsWriter())) {
+            storage.replace(folder.scoredToken(), ScoredToken.LAST.stored().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Returns where a run trains: one that an earlier release began has no mark, and keeps its position. */
+    static ScoredToken scoredToken(Storage storage, RunFolder folder) {
+        return storage.exists(folder.recipe()) && !storage.exists(folder.scoredToken())
+                ? ScoredToken.END_OF_TURN
+                : ScoredToken.LAST;
+    }
+
+    /** Returns a classifier configured for training. A head that was trained at the end of the turn stays there. */
+    static Model forTraining(Model model, ScoredToken ofRun) {
+        ModelSpec spec = model.spec();
+        ClassifierConfig config = ClassifierConfig.of(spec.files());
+        ScoredToken token = config.isTrainedHere() ? config.scoredToken() : ofRun;
+        ClassifierConfig trained = config.trained(spec.prompts(), token);
+        return model.with(token == ScoredToken.LAST ? trained.withPadding(padding(spec)) : trained);
+    }
+
+    /** Returns the padding token that TRL's RewardTrainer uses: the tokenizer's, else EOS. */
+    static int padding(ModelSpec spec) {
+        Tokenizer tokenizer = TokenizerCache.prompts(spec).tokenizer();
+        return tokenizer.padding() < spec.shape().vocabulary() ? tokenizer.padding() : tokenizer.endOfSequence();
+    }
+}

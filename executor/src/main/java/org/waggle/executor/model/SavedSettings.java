@@ -1,0 +1,91 @@
+package org.waggle.executor.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.StoredPrompts;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.tokenizer.ChatTemplate;
+
+/**
+ * The inference settings that are stored with a model.
+ *
+ * @param storage Hadoop's file systems
+ * @param folder the model's folder
+ */
+public record SavedSettings(Storage storage, Path folder) {
+    /** Present only where the prompt settings differ from what the model's other files imply. */
+    static final String PROMPTS_FILE = "waggle_prompts.yaml";
+
+    private static final String PRECISION_FILE = "waggle_precision.txt";
+
+    static Optional<String> promptsFile(ModelSpec spec) {
+        return Optional.of(spec.prompts())
+                .filter(prompts -> !prompts.equals(implied(spec)))
+                .map(StoredPrompts::write);
+    }
+
+    /** Returns the prompt settings that the model was trained with; for a published model, its chat template. */
+    public PromptRecipe prompts(ModelSpec spec) {
+        return text(PROMPTS_FILE)
+                .map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml))
+                // Reward models of earlier releases keep the input that they have always been scored on.
+                .or(() -> spec.shape().speaks() ? promptsOfRun() : Optional.empty())
+                .orElseGet(() -> implied(spec));
+    }
+
+    /** Checkpoints of earlier releases have their settings only in the run's recipe. */
+    private Optional<PromptRecipe> promptsOfRun() {
+        return new ModelFolder(storage, folder)
+                .run()
+                .map(RunFolder::recipe)
+                .flatMap(recipe -> StoredPrompts.ofRun(
+                        Storage.shown(recipe),
+                        new String(storage.read(recipe), StandardCharsets.UTF_8),
+                        folder.getName()));
+    }
+
+    private static PromptRecipe implied(ModelSpec spec) {
+        return ChatTemplate.of(spec.files()).isEmpty()
+                        || ClassifierConfig.of(spec.files()).hasPlainPrompts()
+                ? new PromptRecipe.Plain()
+                : new PromptRecipe.Chat("", Map.of());
+    }
+
+    /** Returns the precision that {@link #save} recorded. */
+    public Optional<Precision> precision() {
+        return text(PRECISION_FILE)
+                .map(name -> Stream.of(Precision.values())
+                        .filter(precision -> precision.name().equalsIgnoreCase(name.strip()))
+                        .findFirst()
+                        .orElseThrow(() -> RunException.input(
+                                "Cannot read %s: unknown precision (must be float32 or bfloat16)",
+                                shown(PRECISION_FILE))));
+    }
+
+    /** Records the precision for inference. */
+    public void save(Precision precision) {
+        storage.replace(
+                new Path(folder, PRECISION_FILE),
+                precision.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Optional<String> text(String name) {
+        return Optional.of(name)
+                .filter(file -> storage.exists(new Path(folder, file)))
+                .map(new ModelFolder(storage, folder)::text);
+    }
+
+    private String shown(String name) {
+        return Storage.shown(new Path(folder, name));
+    }
+}

@@ -1,0 +1,114 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Remark;
+import org.waggle.common.data.Scores;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.SequenceValues;
+import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.reward.judge.ModelReward.OfSteps;
+import org.waggle.executor.reward.judge.ModelReward.Output;
+import org.waggle.executor.tokenizer.Pooling;
+
+/** Scores the completions of a problem with an open reward model. */
+final class RewardScorer {
+    private final ModelReward reward;
+    private final OpenPolicy model;
+    private final ScoreHead head;
+    private final Pooling pooling;
+
+    RewardScorer(ModelReward reward, OpenPolicy model) {
+        this.reward = reward;
+        this.model = model;
+        this.head = ScoreHead.of(reward, model.spec());
+        this.pooling = new Pooling(ClassifierConfig.of(model.spec().files()).padding());
+    }
+
+    /** Takes texts and not tokens, as the policy may have another tokenizer. */
+    Scores score(Problem problem, List<String> completions) {
+        Replies replies = new Replies(model.prompts());
+        List<TrainingSequence> sequences =
+                completions.stream().map(text -> replies.reply(problem, text)).toList();
+        sequences.forEach(this::requireFits);
+        float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(model.policy(), sequences);
+        double[] scores = new double[values.length];
+        double[][] stepScores = new double[values.length][0];
+        List<Remark> remarks = new ArrayList<>();
+        for (int i = 0; i < scores.length; i++) {
+            List<double[]> logits = logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)));
+            double[] steps = logits.stream()
+                    .mapToDouble(step -> head.score(step, reward.output()))
+                    .toArray();
+            scores[i] = hasSteps() ? aggregated(steps, logits) : steps[0];
+            stepScores[i] = hasSteps() ? steps : stepScores[i];
+            remarks.add(perHead(logits));
+        }
+        return new Scores(scores, stepScores, remarks);
+    }
+
+    private boolean hasSteps() {
+        return !reward.separator().isEmpty();
+    }
+
+    private void requireFits(TrainingSequence sequence) {
+        int positions = model.spec().shape().maxPositions();
+        if (sequence.totalLength() > positions) {
+            throw RunException.input(
+                    "Cannot score %d tokens: reward model %s has a context length of %d positions (lower max-tokens of the task or the sampler, or use a model with a longer context)",
+                    sequence.totalLength(), reward.model(), positions);
+        }
+    }
+
+    /** Returns the number of tokens up to each scored position, [steps]. */
+    private int[] ends(int[] tokens, String text) {
+        int end = pooling.length(tokens);
+        return hasSteps()
+                ? new Steps(reward.separator()).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
+                : new int[] {end};
+    }
+
+    /** Picks [steps][labels] from [labels][tokens + 1]. */
+    private static List<double[]> logits(float[][] values, int[] ends) {
+        return IntStream.of(ends)
+                .mapToObj(end ->
+                        Stream.of(values).mapToDouble(label -> label[end]).toArray())
+                .toList();
+    }
+
+    private double aggregated(double[] steps, List<double[]> logits) {
+        OfSteps rule = reward.ofSteps();
+        double[] logOdds = logits.stream().mapToDouble(head::logOdds).toArray();
+        return switch (rule) {
+            case LEAST, MEAN, LAST -> rule.of(steps);
+            case SHARE -> rule.of(logOdds);
+            case PRODUCT ->
+                reward.output() == Output.LOG_PROBABILITY
+                        ? DoubleStream.of(logOdds).map(ScoreHead::logSigmoid).sum()
+                        : rule.of(logOdds);
+        };
+    }
+
+    /** Lists the logit of each head of an ensemble as JSON, for queries on the rollouts table. */
+    private Remark perHead(List<double[]> logits) {
+        int count = logits.get(0).length;
+        if (count == 1 || head.label().isPresent()) {
+            return Remark.NONE;
+        }
+        double[] each = IntStream.range(0, count)
+                .mapToObj(index ->
+                        logits.stream().mapToDouble(step -> step[index]).toArray())
+                .mapToDouble(steps -> hasSteps() ? reward.ofSteps().of(steps) : steps[0])
+                .toArray();
+        return new Remark(Arrays.toString(each), "");
+    }
+}
