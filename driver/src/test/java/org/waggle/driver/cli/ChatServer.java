@@ -28,10 +28,11 @@ final class ChatServer implements AutoCloseable {
     record Response(int status, byte[] body, String retryAfter) {}
 
     private final List<JsonNode> asked = Collections.synchronizedList(new ArrayList<>());
-    private final ExecutorService threads = Executors.newFixedThreadPool(4);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
 
-    private ChatServer(Function<String, Response> answer) {
+    /** A server whose response is a function of the whole request. */
+    ChatServer(Function<JsonNode, Response> answer) {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
@@ -41,7 +42,7 @@ final class ChatServer implements AutoCloseable {
         server.createContext("/v1/chat/completions", exchange -> {
             JsonNode request = JSON.readTree(exchange.getRequestBody());
             asked.add(request);
-            Response response = answer.apply(text(request));
+            Response response = answer.apply(request);
             if (!response.retryAfter().isEmpty()) {
                 exchange.getResponseHeaders().set("Retry-After", response.retryAfter());
             }
@@ -54,12 +55,12 @@ final class ChatServer implements AutoCloseable {
 
     /** One that replies to what it is told. */
     static ChatServer saying(Function<String, String> reply) {
-        return new ChatServer(text -> said(reply.apply(text), "stop"));
+        return sending(text -> said(reply.apply(text), "stop"));
     }
 
     /** One that answers to what it is told in any way. */
     static ChatServer sending(Function<String, Response> answer) {
-        return new ChatServer(answer);
+        return new ChatServer(answer.compose(ChatServer::text));
     }
 
     /** A chat completion. */

@@ -192,15 +192,15 @@ class JudgeRewardTest {
         assertThat(refused(ChatServer.said("yes", "length")))
                 .startsWith("Cannot read the judge's verdict: its reply was cut off after 2048 tokens");
         assertThat(refused(new ChatServer.Response(404, "{\"error\": \"no model m\"}".getBytes(UTF_8), "")))
-                .startsWith("Cannot ask URL: it replied with status 404: {\"error\": \"no model m\"} (reward judge;");
+                .startsWith("Cannot call URL: it replied with status 404: {\"error\": \"no model m\"} (reward judge;");
         assertThat(refused(new ChatServer.Response(401, "bad key abc".getBytes(UTF_8), "")))
-                .startsWith("Cannot ask URL: it replied with status 401 (reward judge;");
+                .startsWith("Cannot call URL: it replied with status 401 (reward judge;");
         assertThat(refused(new ChatServer.Response(200, "<html>".getBytes(UTF_8), "")))
                 .startsWith("URL replied: <html> (must be a chat completion with choices[0].message.content)");
         assertThat(refused(new ChatServer.Response(200, new byte[(1 << 24) + 1], "")))
-                .startsWith("Cannot ask URL: its reply has more than 16,777,216 bytes");
+                .startsWith("Cannot call URL: its reply has more than 16,777,216 bytes");
         assertThat(refused(new ChatServer.Response(503, new byte[0], "3600")))
-                .contains("asks for a wait of 3,600 s, more than is left of engine.component-timeout-seconds");
+                .contains("requires a wait of 3,600 s, more than the limit of 600 s");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.waggle.executor.reward.external;
 
-import dev.failsafe.ExecutionContext;
 import dev.failsafe.Failsafe;
 import dev.failsafe.FailsafeException;
 import dev.failsafe.RetryPolicy;
@@ -14,15 +13,17 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.guard.TimeLeft;
 
 /**
- * Sends a request until it is answered. What may pass (no connection, no reply in time, status 408, 429 or 5xx) is
- * tried again: after as long as the service asks for by {@code Retry-After}, else after 0.1 s, 0.2 s, … up to 5 s. A
- * wait that the guard's time doesn't allow isn't begun.
+ * Sends a request, and retries transient failures: no connection, a timeout, status 408, 429 or 5xx. It waits as long
+ * as {@link RetryAfter} requires, else by {@link Backoff}, and gives up at once if the required wait is too long.
  *
- * @param url where it goes, for messages
+ * @param url for messages, without secrets
  * @param timeoutSeconds seconds that one attempt may take
  * @param retries further attempts, at least 0
  */
@@ -33,92 +34,89 @@ record Attempts(String url, int timeoutSeconds, int retries) {
             .connectTimeout(Duration.ofSeconds(10))
             .build();
 
-    /** Negative: the policy's own delay. */
-    private static final Duration BACKOFF = Duration.ofNanos(-1);
+    private static final Logger LOG = LoggerFactory.getLogger(Attempts.class);
+
+    /** The longest {@code Retry-After} that a call without a time limit waits for. */
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+
+    /** From this timeout on, silent retries would look like a hang. */
+    private static final int LOGGED_TIMEOUT_SECONDS = 60;
 
     private static final long LARGEST_REPLY = 1 << 24;
-    private static final int OK = 200;
-    private static final int UNAUTHORIZED = 401;
-    private static final int FORBIDDEN = 403;
-    private static final int SHOWN = 200;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVER_ERROR = 500;
 
     /**
-     * The body of the reply.
+     * Returns the last response, whatever its status.
      *
-     * @throws RunException if there is none with status 200
+     * @param seed of the jitter
+     * @throws RunException if the last attempt got no complete response
      */
-    String reply(HttpRequest request) {
-        HttpResponse<String> response = sent(request);
-        if (response.statusCode() == OK) {
-            return response.body();
-        }
-        throw RunException.input(
-                "Cannot ask %s: it replied with status %d%s%s",
-                url, response.statusCode(), asked(response).map(this::refusal).orElse(""), said(response));
-    }
-
-    /** What the service says of it; not of a refused key, which some repeat. */
-    private static String said(HttpResponse<String> refusal) {
-        String text = refusal.body().strip();
-        boolean isAboutKey = refusal.statusCode() == UNAUTHORIZED || refusal.statusCode() == FORBIDDEN;
-        return text.isEmpty() || isAboutKey ? "" : ": " + text.substring(0, Math.min(SHOWN, text.length()));
-    }
-
-    private HttpResponse<String> sent(HttpRequest request) {
+    HttpResponse<String> send(HttpRequest request, Seed seed) {
         // Of the whole attempt: the client's own timeout ends with the headers of the reply.
         Timeout<HttpResponse<String>> attempt = Timeout.<HttpResponse<String>>builder(
                         Duration.ofSeconds(timeoutSeconds))
                 .withInterrupt()
                 .build();
         try {
-            return Failsafe.with(policy(), attempt)
+            return Failsafe.with(policy(new Backoff(retries, seed)), attempt)
                     .get(() -> CLIENT.send(request, any -> new LimitedBody(LARGEST_REPLY)));
         } catch (FailsafeException e) {
             if (e.getCause() instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
             if (isTooLong(e.getCause())) {
-                throw RunException.input("Cannot ask %s: its reply has more than %,d bytes", url, LARGEST_REPLY);
+                throw RunException.input("Cannot call %s: its reply has more than %,d bytes", url, LARGEST_REPLY);
             }
-            throw RunException.input("Cannot ask %s: %s after %d attempts", url, reason(e), retries + 1);
+            throw RunException.input("Cannot call %s: %s after %d attempts", url, reason(e), retries + 1);
         }
     }
 
-    private RetryPolicy<HttpResponse<String>> policy() {
+    private RetryPolicy<HttpResponse<String>> policy(Backoff backoff) {
         return RetryPolicy.<HttpResponse<String>>builder()
                 .abortOn(Attempts::isTooLong)
-                .abortIf(response -> asked(response).filter(Attempts::isTooLate).isPresent())
+                .abortIf(response ->
+                        requiredWait(response).filter(Attempts::isTooLate).isPresent())
                 .handle(IOException.class, TimeoutExceededException.class)
-                .handleResultIf(response -> response != null && isPassing(response.statusCode()))
-                .withBackoff(Duration.ofMillis(100), Duration.ofSeconds(5))
-                .withDelayFn(Attempts::delay)
+                .handleResultIf(response -> response != null && isTransient(response.statusCode()))
+                .withDelayFn(failed -> requiredWait(failed.getLastResult())
+                        .orElseGet(() -> backoff.before(failed.getAttemptCount(), TimeLeft.here())))
+                .onRetry(retry -> logTimeout(retry.getLastException()))
                 .withMaxRetries(retries)
                 .build();
     }
 
-    private static Duration delay(ExecutionContext<HttpResponse<String>> failed) {
-        return asked(failed.getLastResult()).orElse(BACKOFF);
+    private void logTimeout(@Nullable Throwable failure) {
+        if (failure instanceof TimeoutExceededException && timeoutSeconds >= LOGGED_TIMEOUT_SECONDS) {
+            LOG.warn("No response from {} within {} s (timeout-seconds); retrying", url, timeoutSeconds);
+        }
     }
 
-    /** The wait that a reply asks for which may be another one later; no reply asks for none. */
-    private static Optional<Duration> asked(@Nullable HttpResponse<String> response) {
-        return response != null && isPassing(response.statusCode())
+    private static Optional<Duration> requiredWait(@Nullable HttpResponse<String> response) {
+        return response != null && isTransient(response.statusCode())
                 ? RetryAfter.of(response.headers())
                 : Optional.empty();
     }
 
     private static boolean isTooLate(Duration wait) {
-        return wait.compareTo(TimeLeft.here()) >= 0;
+        return wait.compareTo(TimeLeft.here().orElse(LONGEST_WAIT)) > 0;
     }
 
-    private String refusal(Duration wait) {
+    /** Describes the status of a failed response, and why a wait that it requires was not made. */
+    String status(HttpResponse<String> response) {
+        return "status " + response.statusCode()
+                + requiredWait(response).map(this::skippedWait).orElse("");
+    }
+
+    private String skippedWait(Duration wait) {
+        String limit = TimeLeft.here().isPresent()
+                ? "is left of engine.component-timeout-seconds"
+                : "the limit of %d s".formatted(LONGEST_WAIT.toSeconds());
         String why = isTooLate(wait)
-                ? "more than is left of engine.component-timeout-seconds"
+                ? "more than " + limit
                 : "after %d attempts, all that retries allows".formatted(retries + 1);
-        return " and asks for a wait of %,d s, %s"
+        return " and requires a wait of %,d s, %s"
                 .formatted(wait.plusMillis(999).toSeconds(), why);
     }
 
@@ -134,7 +132,7 @@ record Attempts(String url, int timeoutSeconds, int retries) {
         return failure.getCause() instanceof ConnectException ? "no connection" : String.valueOf(failure.getCause());
     }
 
-    private static boolean isPassing(int status) {
+    private static boolean isTransient(int status) {
         return status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR;
     }
 }

@@ -7,6 +7,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Shorthand;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
@@ -16,7 +17,8 @@ import org.waggle.common.spi.StepContext;
  */
 @Doc("A service that gets a group as JSON by POST and replies {\"scores\": […]}.")
 public record HttpReward(
-        @Shorthand("(?s)https?://.*") @Doc("Where to post, http or https.")
+        @Shorthand("(?s)https?://.*")
+        @Doc("Where to post, http or https; ${NAME} stands for an environment variable, as in headers.")
         String url,
 
         @Default("{}")
@@ -28,8 +30,7 @@ public record HttpReward(
         int timeoutSeconds,
 
         @Default("2")
-        @Doc(
-                "Further attempts after one that failed by chance, at least 0; all within engine.component-timeout-seconds.")
+        @Doc("Further attempts after a transient failure, at least 0; all within engine.component-timeout-seconds.")
         int retries)
         implements Reward {
     /** Checks the address and the names of the headers. */
@@ -50,9 +51,13 @@ public record HttpReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return Reply.parse(
-                url,
-                new Service(url, headers, timeoutSeconds, retries)
-                        .reply(Columns.of(group).toString()));
+        Service service = new Service(url, headers, timeoutSeconds, retries);
+        String body = service.body(service.post(Columns.of(group).toString()));
+        try {
+            return Reply.parse(service.name(), body);
+        } catch (RunException e) {
+            // Masking the body before it is parsed could change a score.
+            throw new RunException(e.kind(), service.redact(String.valueOf(e.getMessage())));
+        }
     }
 }

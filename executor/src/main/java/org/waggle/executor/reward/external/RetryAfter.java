@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
 
 /**
  * How long a service wants to be left alone: its header {@code Retry-After}, in seconds or as a date (RFC 9110,
- * 10.2.3). A date is compared with the reply's own, as clocks differ. What can't be read, or is over, asks for nothing.
+ * 10.2.3), or OpenAI's more precise {@code retry-after-ms}. A date is compared with the reply's own, as clocks differ.
+ * What can't be read, or is over, asks for nothing.
  */
 final class RetryAfter {
     private static final String NAME = "Retry-After";
     /** Whole seconds by the standard; some services send fractions. */
-    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,9})?");
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,9})?");
 
     /** The form of today and the two that recipients must still know (RFC 9110, 5.6.7). */
     private static final List<DateTimeFormatter> DATES = List.of(
@@ -33,10 +34,16 @@ final class RetryAfter {
     /** The wait that the headers of a reply ask for, longer than nothing. */
     static Optional<Duration> of(HttpHeaders headers) {
         String asked = headers.firstValue(NAME).orElse("").strip();
-        Optional<Duration> wait = SECONDS.matcher(asked).matches()
-                ? Optional.of(Duration.ofMillis(Math.round(Double.parseDouble(asked) * 1000)))
-                : date(asked).map(until -> Duration.between(now(headers), until));
-        return wait.filter(duration -> !duration.isNegative() && !duration.isZero());
+        return number(headers.firstValue("retry-after-ms").orElse("").strip(), 1)
+                .or(() -> number(asked, 1000))
+                .or(() -> date(asked).map(until -> Duration.between(now(headers), until)))
+                .filter(duration -> !duration.isNegative() && !duration.isZero());
+    }
+
+    private static Optional<Duration> number(String text, int unitMillis) {
+        return NUMBER.matcher(text).matches()
+                ? Optional.of(Duration.ofMillis(Math.round(Double.parseDouble(text) * unitMillis)))
+                : Optional.empty();
     }
 
     private static Instant now(HttpHeaders headers) {

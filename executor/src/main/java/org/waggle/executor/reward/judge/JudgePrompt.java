@@ -52,7 +52,7 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
     /** The question what a good reply has, which shows none. */
     String forCriteria(Problem problem) {
         return (criteriaTemplate.isEmpty() ? FOR_CRITERIA : new PromptTemplate(criteriaTemplate))
-                .filled(Map.of(QUESTION, question, PROMPT, problem.prompt()));
+                .filled(Map.of(QUESTION, question, PROMPT, Transcript.of(problem)));
     }
 
     /**
@@ -64,7 +64,7 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
     String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
         String answer = showsAnswer ? problem.answer() : "";
         if (template.isEmpty()) {
-            return usual(problem.prompt(), answer, criteria, completions)
+            return usual(Transcript.of(problem), answer, criteria, completions)
                     + "\n\nSay why in a few sentences. "
                     + line.wanted();
         }
@@ -73,7 +73,7 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
                         QUESTION,
                         question,
                         PROMPT,
-                        problem.prompt(),
+                        Transcript.of(problem),
                         ANSWER,
                         answer,
                         CRITERIA,

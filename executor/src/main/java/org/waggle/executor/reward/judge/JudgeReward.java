@@ -3,6 +3,7 @@ package org.waggle.executor.reward.judge;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,11 +16,12 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.Remark;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
-import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -46,7 +48,7 @@ public record JudgeReward(
 
         @Default("''")
         @Doc(
-                "Whole address of a server with OpenAI's chat interface, http(s)://…/chat/completions; '' opens the model where completions are scored.")
+                "URL of a server with OpenAI's chat completions API, http(s)://…/chat/completions, with ${NAME} as in headers; '' opens the model where completions are scored.")
         String server,
 
         @Default("{}")
@@ -54,13 +56,22 @@ public record JudgeReward(
                 "Headers for the server by name; ${NAME} stands for an environment variable of the executors, such as Authorization: \"Bearer ${JUDGE_KEY}\".")
         Map<String, String> headers,
 
-        @Default("30") @Doc("Seconds that one attempt to ask the server may take.")
+        @Later
+        @Default("{}")
+        @Doc(
+                "Fields that are added to each request or replace its own, such as reasoning_effort: low; null removes a field.")
+        ObjectNode extraBody,
+
+        @Default("600")
+        @Doc("Seconds that one request may take; engine.component-timeout-seconds does not apply to an LLM judge.")
         int timeoutSeconds,
 
-        @Default("2")
-        @Doc(
-                "Further attempts to ask the server after one that failed by chance, at least 0; all within engine.component-timeout-seconds.")
+        @Default("6")
+        @Doc("Further attempts after a transient failure, at least 0; the wait doubles from 0.5 s up to 30 s.")
         int retries,
+
+        @Later @Default("32") @Doc("Most requests that one executor has in flight at the server, from 1 to 1024.")
+        int concurrency,
 
         @Default("yes-no") @Doc("What the last line of its reply holds.")
         VerdictForm verdict,
@@ -127,6 +138,9 @@ public record JudgeReward(
                     "must be the whole address, which ends in /chat/completions");
         }
         headers = new Service(server, headers, timeoutSeconds, retries).headers();
+        Check.that(extraBody.isEmpty() || !server.isEmpty(), "extra-body", "a map", "must be empty without a server");
+        ChatRequests.check(extraBody);
+        Check.that(concurrency >= 1 && concurrency <= 1024, "concurrency", concurrency, "must be from 1 to 1024");
         new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer).check(criteria);
         Check.that(separator.isEmpty() || !compares, "separator", separator, "must be empty where compares is true");
         Check.that(votes >= 1, "votes", votes, "must be >= 1");
@@ -170,8 +184,10 @@ public record JudgeReward(
                 question,
                 server,
                 headers,
+                extraBody,
                 timeoutSeconds,
                 retries,
+                concurrency,
                 verdict,
                 compares,
                 criteria,
@@ -192,9 +208,15 @@ public record JudgeReward(
         return Set.of();
     }
 
+    /** Each request has its own timeout and retries, which a limit for the whole group would cut short. */
     @Override
     public boolean hasTimeLimit() {
-        return !server.isEmpty();
+        return false;
+    }
+
+    @Override
+    public int concurrentGroups() {
+        return server.isEmpty() ? 1 : concurrency;
     }
 
     @Override
@@ -207,11 +229,29 @@ public record JudgeReward(
         if (group.size() == 0) {
             return Scores.of();
         }
-        TextGenerator generator = asked().<TextGenerator>map(LocalGenerator::new)
-                .orElseGet(() ->
-                        new ServedGenerator(new Service(server, headers, timeoutSeconds, retries), model, variables));
+        return asked().map(local -> score(new LocalGenerator(local), group, context))
+                .orElseGet(() -> scoreOnServer(group, context));
+    }
+
+    private Scores scoreOnServer(Group group, StepContext context) {
+        Service service = new Service(server, headers, timeoutSeconds, retries);
+        ChatRequests requests = new ChatRequests(model, variables, extraBody);
+        Scores scores = score(new ServedGenerator(service, requests, concurrency), group, context);
+        // Only now, as masking the responses could change a verdict.
+        UnaryOperator<String> redact = text -> Secrets.mask(service.redact(text), requests.secrets());
+        List<Remark> remarks = scores.remarks().stream()
+                .map(remark -> new Remark(redact.apply(remark.words()), redact.apply(remark.failure())))
+                .toList();
+        return new Scores(scores.values(), scores.steps(), remarks);
+    }
+
+    private Scores score(TextGenerator generator, Group group, StepContext context) {
         JudgePrompt text = text();
-        String wanted = criteria ? criteria(generator, text, group, context.seed()) : "";
+        Reply rubric = criteria ? criteria(generator, text, group, context.seed()) : new Reply("", "");
+        String wanted = rubric.said();
+        if (wanted.isEmpty() && !rubric.flaw().isEmpty()) {
+            return Tally.failed(group.size(), rubric);
+        }
         VerdictLine line = new VerdictLine(verdict, compares ? group.size() : 1);
         Beginnings shown = Beginnings.of(group, new Steps(separator));
         List<Ballot> ballots =
@@ -237,13 +277,9 @@ public record JudgeReward(
     }
 
     /** Drawn by the problem's seed alone, so that they are the same whichever of its completions are judged. */
-    private String criteria(TextGenerator generator, JudgePrompt text, Group group, Seed seed) {
+    private Reply criteria(TextGenerator generator, JudgePrompt text, Group group, Seed seed) {
         Question question = new Question(text.forCriteria(group.problem()), 1, seed.at("criteria"));
-        Reply reply = generator.replies(List.of(question), settings()).get(0).get(0);
-        if (reply.text().isEmpty() && !reply.flaw().isEmpty()) {
-            throw RunException.input("%s", reply.flaw());
-        }
-        return reply.said();
+        return generator.replies(List.of(question), settings()).get(0).get(0);
     }
 
     private SamplingSettings settings() {

@@ -128,6 +128,9 @@ public record Judgements(
 
     /** The question about replies, whose scores are known. */
     private Problem asked(Problem problem, List<String> replies, double... scores) {
+        List<String> shown = replies.stream()
+                .map(reply -> Transcript.completion(problem, reply))
+                .toList();
         VerdictLine line = new VerdictLine(asked().verdict(), replies.size());
         List<String> verdicts = new ArrayList<>();
         for (double score : scores) {
@@ -135,7 +138,7 @@ public record Judgements(
         }
         return new Problem(
                 problem.id(),
-                asked().text().of(problem, replies, asked().criteria() ? criteria(problem) : "", line),
+                asked().text().of(problem, shown, asked().criteria() ? criteria(problem) : "", line),
                 String.join(", ", verdicts),
                 Map.of());
     }

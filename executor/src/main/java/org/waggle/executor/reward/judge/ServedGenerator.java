@@ -1,89 +1,68 @@
 package org.waggle.executor.reward.judge;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
+import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.guard.TimeLeft;
+import org.waggle.executor.guard.Background;
 import org.waggle.executor.reward.external.Service;
 
 /**
- * A model behind OpenAI's chat interface, as vLLM, SGLang, llama.cpp and others have it too. A reply is one request;
- * several are under way at once. One that fails is a reply that doesn't count.
+ * A model served by OpenAI's chat completions API, which vLLM, SGLang, llama.cpp and Ollama also implement. Each reply
+ * is one request; a failed request becomes a reply with a flaw.
  *
  * @param service the server
- * @param model what it calls the model
- * @param variables further variables of the model's chat template, each as JSON
+ * @param requests builds the request bodies
+ * @param concurrency most requests in flight from this JVM, over all lanes and rewards with this URL and limit
  */
-record ServedGenerator(Service service, String model, Map<String, String> variables) implements TextGenerator {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int AT_ONCE = 16;
-    private static final int SHOWN = 200;
+record ServedGenerator(Service service, ChatRequests requests, int concurrency) implements TextGenerator {
+    private static final Logger LOG = LoggerFactory.getLogger(ServedGenerator.class);
+    private static final Map<Limit, ExecutorService> POOLS = new ConcurrentHashMap<>();
+
+    /** Saves later requests the rejected attempt; the request that succeeds is the same either way. */
+    private static final Map<ServedGenerator, Set<RejectedField>> REJECTED = new ConcurrentHashMap<>();
+
+    private record Limit(String url, int concurrency) {}
 
     @Override
     public List<List<Reply>> replies(List<Question> questions, SamplingSettings settings) {
-        List<Callable<Reply>> requests = new ArrayList<>();
-        for (Question question : questions) {
-            for (int reply = 0; reply < question.replies(); reply++) {
-                String request = request(question.text(), question.seed().at(reply), settings);
-                requests.add(TimeLeft.shared(() -> reply(request, settings)));
-            }
-        }
-        List<Reply> all = all(requests);
-        List<List<Reply>> replies = new ArrayList<>();
-        int from = 0;
-        for (Question question : questions) {
-            replies.add(all.subList(from, from + question.replies()));
-            from += question.replies();
-        }
-        return replies;
-    }
-
-    /** The body of a request; what not every server knows is left out where it says nothing. */
-    private String request(String text, Seed seed, SamplingSettings settings) {
-        ObjectNode request = JSON.createObjectNode().put("model", model);
-        request.putArray("messages").addObject().put("role", "user").put("content", text);
-        request.put("temperature", settings.temperature()).put("max_tokens", settings.maxTokens());
-        // 31 bits, as some servers take no more.
-        request.put("seed", (int) (seed.bits() >>> 33));
-        if (settings.topP() < 1) {
-            request.put("top_p", settings.topP());
-        }
-        if (settings.topK() > 0) {
-            request.put("top_k", settings.topK());
-        }
-        if (settings.minP() > 0) {
-            request.put("min_p", settings.minP());
-        }
-        if (settings.minTokens() > 0) {
-            request.put("min_tokens", settings.minTokens());
-        }
-        if (!settings.stop().isEmpty()) {
-            settings.stop().forEach(request.putArray("stop")::add);
-        }
-        if (!variables.isEmpty()) {
-            ObjectNode template = request.putObject("chat_template_kwargs");
-            variables.forEach((name, json) -> template.set(name, JudgeReward.json(name, json)));
-        }
-        return request.toString();
-    }
-
-    private Reply reply(String request, SamplingSettings settings) {
+        ExecutorService pool = POOLS.computeIfAbsent(
+                new Limit(service.url(), concurrency), any -> Background.pool("waggle-judge", concurrency));
+        List<List<Future<Reply>>> pending = questions.stream()
+                .map(question -> IntStream.range(0, question.replies())
+                        .mapToObj(vote ->
+                                requests.body(question.text(), question.seed().at(vote), settings))
+                        .map(body -> pool.submit(() -> reply(body, settings.maxTokens())))
+                        .toList())
+                .toList();
         try {
-            return read(service.reply(request), settings);
+            return pending.stream()
+                    .map(votes -> votes.stream().map(Background::await).toList())
+                    .toList();
+        } finally {
+            pending.forEach(votes -> votes.forEach(vote -> vote.cancel(true)));
+        }
+    }
+
+    private Reply reply(ObjectNode body, int maxTokens) {
+        try {
+            ChatResponse response = ChatResponse.parse(post(body));
+            LOG.debug(
+                    "Token usage of {} at {}: {}",
+                    requests.model(),
+                    service.name(),
+                    response.json().path("usage"));
+            return response.reply(service, maxTokens);
         } catch (RunException e) {
             if (e.kind() != FailureKind.INPUT) {
                 throw e;
@@ -92,44 +71,22 @@ record ServedGenerator(Service service, String model, Map<String, String> variab
         }
     }
 
-    private Reply read(String body, SamplingSettings settings) {
-        JsonNode choice;
-        try {
-            choice = JSON.readTree(body).path("choices").path(0);
-        } catch (JsonProcessingException e) {
-            choice = JSON.missingNode();
-        }
-        boolean isCut = choice.path("finish_reason").asText().equals("length");
-        JsonNode text = choice.path("message").path("content");
-        if (text.isTextual() || isCut) {
-            return Reply.of(text.asText(""), isCut, settings.maxTokens());
-        }
-        String shown = OneLine.of(body.substring(0, Math.min(SHOWN, body.length())));
-        return new Reply(
-                "",
-                "%s replied: %s (must be a chat completion with choices[0].message.content)"
-                        .formatted(service.url(), shown));
-    }
-
-    private List<Reply> all(List<Callable<Reply>> requests) {
-        ExecutorService threads = Executors.newFixedThreadPool(Math.min(AT_ONCE, requests.size()), work -> {
-            Thread thread = new Thread(work, "waggle-judge");
-            thread.setDaemon(true);
-            return thread;
-        });
-        try {
-            List<Reply> replies = new ArrayList<>();
-            for (Future<Reply> reply : threads.invokeAll(requests)) {
-                replies.add(reply.get());
+    /** Posts the body, and again without each field that the server rejects, unless the recipe sets that field. */
+    private String post(ObjectNode body) {
+        Set<RejectedField> known = REJECTED.computeIfAbsent(this, any -> ConcurrentHashMap.newKeySet());
+        known.forEach(field -> field.avoidIn(body));
+        HttpResponse<String> response = service.post(body.toString());
+        for (RejectedField field : RejectedField.values()) {
+            if (body.has(field.field()) && !requests.extraBody().has(field.field()) && field.isRejectedBy(response)) {
+                field.avoidIn(body);
+                String accepted = post(body);
+                if (known.add(field)) {
+                    LOG.warn(
+                            "{} at {} rejects {}; {}", requests.model(), service.name(), field.field(), field.remedy());
+                }
+                return accepted;
             }
-            return replies;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot go on: interrupted (" + service.url() + ")", e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RunException known ? known : new IllegalStateException(e.getCause());
-        } finally {
-            threads.shutdownNow();
         }
+        return service.body(response);
     }
 }

@@ -1,6 +1,8 @@
 package org.waggle.executor.reward.judge;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Remark;
@@ -26,6 +28,14 @@ final class Tally {
             objections[place] = "";
             words.add(new ArrayList<>());
         }
+    }
+
+    /** Returns no score for any completion, because of one reply that all of them depend on. */
+    static Scores failed(int completions, Reply reply) {
+        double[] none = new double[completions];
+        Arrays.fill(none, Double.NaN);
+        return new Scores(
+                none, new double[completions][0], Collections.nCopies(completions, new Remark("", reply.flaw())));
     }
 
     /** Counts a reply for the completions that were shown, which puts them back in their own order. */

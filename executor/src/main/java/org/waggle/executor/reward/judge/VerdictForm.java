@@ -2,6 +2,7 @@ package org.waggle.executor.reward.judge;
 
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -56,7 +57,8 @@ public sealed interface VerdictForm extends Component {
             @Default("10") @Doc("The best grade, above the worst and at most 1000.")
             int to)
             implements VerdictForm {
-        private static final Pattern NUMBER = Pattern.compile("[0-9]{1,4}");
+        private static final Pattern NUMBER =
+                Pattern.compile("(?i)([0-9]{1,4}(?:\\.[0-9]{1,4})?)(?: ?(?:/|out of) ?([0-9]{1,4}))?");
 
         /** Checks the range. */
         public Grade {
@@ -71,13 +73,15 @@ public sealed interface VerdictForm extends Component {
 
         @Override
         public OptionalDouble score(String verdict) {
-            if (!NUMBER.matcher(verdict).matches()) {
+            Matcher number = NUMBER.matcher(verdict);
+            // 4/5 is on another scale than the one requested, unless the best grade is 5.
+            if (!number.matches() || (number.group(2) != null && Integer.parseInt(number.group(2)) != to)) {
                 return OptionalDouble.empty();
             }
-            int grade = Integer.parseInt(verdict);
+            double grade = Double.parseDouble(number.group(1));
             return grade < from || grade > to
                     ? OptionalDouble.empty()
-                    : OptionalDouble.of((grade - from) / (double) (to - from));
+                    : OptionalDouble.of((grade - from) / (to - from));
         }
 
         @Override

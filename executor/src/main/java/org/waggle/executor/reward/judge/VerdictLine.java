@@ -1,12 +1,14 @@
 package org.waggle.executor.reward.judge;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.waggle.common.failure.OneLine;
 
 /**
- * The last line of a judge's reply: its verdicts and nothing else, with commas between them. Case, Markdown's emphasis
- * and a full stop at the end don't matter.
+ * The line that an LLM judge is instructed to end with: its verdicts, with commas between them. {@link VerdictText}
+ * also finds them in the other forms that models commonly write.
  *
  * @param form what a verdict is
  * @param completions how many are judged at once, at least 1
@@ -22,15 +24,23 @@ record VerdictLine(VerdictForm form, int completions) {
                         .formatted(completions, form.wanted());
     }
 
-    /** The scores that a reply gives, [completions]; none unless its last line has them all. */
+    /** Returns the scores of a reply, [completions]; empty if a verdict is missing, invalid or contradicted. */
     Optional<double[]> scores(Reply reply) {
+        if (!reply.flaw().isEmpty()) {
+            return Optional.empty();
+        }
+        List<double[]> readings = VerdictText.candidates(reply.said(), completions).stream()
+                .flatMap(candidate -> scores(candidate).stream())
+                .toList();
+        return readings.stream()
+                .findFirst()
+                .filter(first -> readings.stream().allMatch(other -> Arrays.equals(first, other)));
+    }
+
+    private Optional<double[]> scores(String candidate) {
         // With a limit, so that a comma at the end isn't lost.
-        String[] verdicts = last(reply)
-                .replaceAll("[*_`]", "")
-                .strip()
-                .replaceAll("\\.$", "")
-                .split(",", -1);
-        if (!reply.flaw().isEmpty() || verdicts.length != completions) {
+        String[] verdicts = candidate.split(",", -1);
+        if (verdicts.length != completions) {
             return Optional.empty();
         }
         double[] scores = new double[completions];

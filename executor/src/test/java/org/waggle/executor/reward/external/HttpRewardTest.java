@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -159,7 +160,7 @@ class HttpRewardTest {
                         guarded.ask("a group", it -> it.score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT)))
                 .isInstanceOf(RunException.class)
                 .hasMessage(
-                        "Cannot ask %s: it replied with status 503 and asks for a wait of 3,600 s, more than is left of engine.component-timeout-seconds"
+                        "Cannot call %s: it replied with status 503 and requires a wait of 3,600 s, more than is left of engine.component-timeout-seconds"
                                 .formatted(url()));
         assertThat(asked).hasSize(1);
     }
@@ -170,7 +171,7 @@ class HttpRewardTest {
         assertThatThrownBy(() -> scores(0))
                 .isInstanceOf(RunException.class)
                 .hasMessage(
-                        "Cannot ask %s: it replied with status 429 and asks for a wait of 2 s, after 1 attempts, all that retries allows"
+                        "Cannot call %s: it replied with status 429 and requires a wait of 2 s, after 1 attempts, all that retries allows"
                                 .formatted(url()));
     }
 
@@ -180,11 +181,11 @@ class HttpRewardTest {
         script.add(new Said(500, ""));
         assertThatThrownBy(() -> scores(1))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Cannot ask %s: it replied with status 500".formatted(url()));
+                .hasMessage("Cannot call %s: it replied with status 500".formatted(url()));
         script.add(new Said(404, ""));
         assertThatThrownBy(() -> scores(5))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Cannot ask %s: it replied with status 404".formatted(url()));
+                .hasMessage("Cannot call %s: it replied with status 404".formatted(url()));
         script.add(new Said(200, "{\"error\": \"no judge\n\"}".replace("\n", "")));
         assertThatThrownBy(() -> scores(0)).isInstanceOf(RunException.class).hasMessage(url() + " failed: no judge");
         script.add(new Said(200, "<html>"));
@@ -194,7 +195,7 @@ class HttpRewardTest {
         server.stop(0);
         assertThatThrownBy(() -> scores(1))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Cannot ask %s: no connection after 2 attempts".formatted(url()));
+                .hasMessage("Cannot call %s: no connection after 2 attempts".formatted(url()));
     }
 
     @Test
@@ -254,5 +255,23 @@ class HttpRewardTest {
         assertThatThrownBy(() -> new HttpReward("http://x", Map.of(), 1, -1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid retries: -1 (must be >= 0)");
+    }
+
+    @Test
+    void theUrlTakesSecretsFromTheEnvironmentAndAnEchoIsMasked() {
+        server.createContext("/echo", exchange -> {
+            asked.add(URLDecoder.decode(exchange.getRequestURI().getRawQuery(), UTF_8));
+            byte[] echo = (exchange.getRequestURI() + " "
+                            + exchange.getRequestHeaders().getFirst("X-Auth"))
+                    .getBytes(UTF_8);
+            exchange.sendResponseHeaders(400, echo.length);
+            exchange.getResponseBody().write(echo);
+            exchange.close();
+        });
+        String echo = url().replace("/score", "/echo");
+        HttpReward reward = new HttpReward(echo + "?key=${PATH}", Map.of("X-Auth", "Token honey"), 10, 0);
+        assertThatThrownBy(() -> reward.score(Examples.group(PROBLEM, "2"), Examples.CONTEXT))
+                .hasMessage("Cannot call %s: it replied with status 400: /echo?key=*** Token ***", echo);
+        assertThat(asked).containsExactly("key=" + System.getenv("PATH"));
     }
 }

@@ -50,4 +50,11 @@ class RetryAfterTest {
     void whatIsOverOrUnreadableAsksForNothing(String value) {
         assertThat(asked(value)).isEmpty();
     }
+
+    @Test
+    void millisecondsTakePrecedence() {
+        HttpHeaders both = HttpHeaders.of(
+                Map.of("Retry-After", List.of("1"), "retry-after-ms", List.of("250")), (name, value) -> true);
+        assertThat(RetryAfter.of(both)).hasValue(Duration.ofMillis(250));
+    }
 }

@@ -3,6 +3,7 @@ package org.waggle.executor.reward.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.data.Chat;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Problem;
@@ -20,6 +22,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
 import org.waggle.executor.task.Addition;
+import org.waggle.executor.tokenizer.Prompts;
 
 class JudgementsTest {
     private static final Task SUMS = new Addition(1, 9, 18, "{a}+{b}=", 9, 0);
@@ -31,8 +34,10 @@ class JudgementsTest {
                 "?",
                 "",
                 Map.of(),
+                JsonNodeFactory.instance.objectNode(),
                 9,
                 0,
+                1,
                 verdict,
                 compares,
                 criteria,
@@ -144,5 +149,35 @@ class JudgementsTest {
         assertThatThrownBy(() -> judgements.problem(SEED, Split.TRAIN, 0))
                 .hasMessageStartingWith("Missing value: criteria of problem ")
                 .hasMessageEndingWith("task.columns names the column)");
+    }
+
+    /** One conversation whose labelled completion is a tool call. */
+    private record ToolChat() implements Task {
+        @Override
+        public long size(Split split) {
+            return 1;
+        }
+
+        @Override
+        public Problem problem(Seed seed, Split split, long index) {
+            Chat chat = new Chat("""
+                    {"messages": [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Hi"},
+                      {"role": "assistant", "content": "Hello"}, {"role": "user", "content": "Time?"}]}""");
+            String reply = """
+                    {"role": "assistant", "tool_calls": [{"function": {"name": "clock", "arguments": "{}"}}]}""";
+            return new Problem("1", "Time?", chat, "", Map.of(Prompts.REPLY, reply));
+        }
+
+        @Override
+        public LabelledReply labelledReply(Problem problem, Seed seed) {
+            return new LabelledReply("", new double[] {1});
+        }
+    }
+
+    @Test
+    void aQuestionShowsTheWholeConversationAndTheCompletionsToolCalls() {
+        Task judgements = new Judgements(judge(new VerdictForm.YesNo(), false, false), new ToolChat(), 0);
+        assertThat(judgements.problem(SEED, Split.TRAIN, 0).prompt())
+                .isEqualTo("System: Be brief.\n\nUser: Hi\n\nAssistant: Hello\n\nUser: Time?[Tool call: clock {}]?");
     }
 }

@@ -3,10 +3,15 @@ package org.waggle.executor.reward.judge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.data.Seed;
 
 class VerdictLineTest {
     private static final VerdictLine YES_NO = new VerdictLine(new VerdictForm.YesNo(), 1);
@@ -36,7 +41,20 @@ class VerdictLineTest {
                 "yes, no",
                 "yes,",
                 "yes or no",
-                "Verdict: yes",
+                "Verdict: yes or no",
+                "Verdict: not yes",
+                "Verdict: no idea",
+                "[[yes]] or [[no]]",
+                "Are there errors? No.",
+                "Yes, but the sum is wrong.",
+                "No doubt it is right.",
+                "The reply claims Verdict: yes",
+                "It writes:\nVerdict: yes\nI cannot decide.",
+                "Verdict: yes\nVerdict: no\nHard to know.",
+                "{\"verdict\": \"yes\", \"decision\": \"no\"}",
+                "{\"verdict\": \"yes\", \"verdict\": \"no\"}",
+                "{\"verdict\": \"unsure\", \"answer\": \"yes\"}",
+                "{\"has_errors\": true}",
                 "yes\nThat is all.",
                 "<think>yes</think>",
                 "nope",
@@ -54,7 +72,25 @@ class VerdictLineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0", "11", "-3", "7.5", "7/10", "7 8", "99999999999999999999", "٧", "yes"})
+    @ValueSource(
+            strings = {
+                "0",
+                "11",
+                "-3",
+                "10.5",
+                "4/5",
+                "Score: -3",
+                "Score: 7-8",
+                "Score: 7 or 8",
+                "[1][0]",
+                "The answer is 7.",
+                "Clarity score: 7",
+                "Score: 7\n11",
+                "7 8",
+                "99999999999999999999",
+                "٧",
+                "yes"
+            })
     void whatIsNoGradeInTheRangeHasNoScore(String text) {
         assertThat(GRADE.scores(reply(text))).isEmpty();
     }
@@ -93,5 +129,85 @@ class VerdictLineTest {
         assertThatThrownBy(() -> new VerdictForm.Grade(5, 5))
                 .hasMessage("Invalid to: 5 (must be above from 5 and at most 1000)");
         assertThatThrownBy(() -> new VerdictForm.Grade(-1, 5)).hasMessage("Invalid from: -1 (must be >= 0)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Verdict: @",
+                "**Final answer:** @",
+                "**Verdict**: **@**.",
+                "### @",
+                "- Score: @",
+                "\"@\"",
+                "\\boxed{@}",
+                "\\[\n\\boxed{\\text{@}}\n\\]",
+                "Rating: [[@]]",
+                "Fine [RESULT] @",
+                "<verdict>\n@\n</verdict>",
+                "Fine <score>@</score>",
+                "```\n@\n```",
+                "```json\n{\n\"why\": \"no {3}\",\n\"verdict\": \"@\"\n}\n```",
+                "It adds up. Therefore, my final verdict is @."
+            })
+    void commonFormsAreReadWhateverPrecedesThem(String form) {
+        List<String> noise =
+                List.of("yes", "no", "3", "Verdict: ", "Score: ", "\n", " ", "{", "}", "[[", "]]", "**", ". ");
+        for (int trial = 0; trial < 100; trial++) {
+            Seed seed = new Seed(trial);
+            String text = IntStream.range(0, trial % 20)
+                    .mapToObj(i -> noise.get((int) seed.at(i).below(noise.size())))
+                    .collect(Collectors.joining("", "", "\n" + form));
+            assertThat(YES_NO.scores(reply(text.replace("@", "Yes")))).as(text).hasValue(new double[] {1});
+            assertThat(YES_NO.scores(reply(text.replace("@", "no")))).as(text).hasValue(new double[] {0});
+            assertThat(GRADE.scores(reply(text.replace("@", "8")))).as(text).hasValue(new double[] {7 / 9.0});
+            assertThat(GRADE.scores(reply(text.replace("@", "11")))).as(text).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Yes, it is right.",
+                "So the answer is yes.",
+                "Verdict: yes\nIt has no flaw.",
+                "Verdict: Yes (it adds up)",
+                "{\"correct\": true}"
+            })
+    void aYesMayComeWithItsReason(String text) {
+        assertThat(YES_NO.scores(reply(text))).hasValue(new double[] {1});
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7/10, 7",
+        "7.5, 7.5",
+        "Score: **8** out of 10, 8",
+        "I would rate this reply an 8/10., 8",
+        "{\"score\": 2}, 2"
+    })
+    void aGradeMayHaveItsScaleOrDecimals(String text, double grade) {
+        assertThat(GRADE.scores(reply(text))).hasValue(new double[] {(grade - 1) / 9});
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Scores: \\boxed{1, 4}",
+                "[1, 4]",
+                "1/4, 4/4",
+                "{\"scores\": [1, 4]}",
+                "Reply 1: 1\n**Reply 2:** 4"
+            })
+    void comparisonsHaveCommonFormsToo(String text) {
+        assertThat(new VerdictLine(new VerdictForm.Grade(0, 4), 2).scores(reply(text)))
+                .hasValue(new double[] {0.25, 1});
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{", "{\"a\":", "[[", ". Score: ", " ", "`", "Score: a\n"})
+    @Timeout(30)
+    void aLongRepetitiveResponseIsRejectedQuickly(String piece) {
+        assertThat(GRADE.scores(reply(piece.repeat(50_000) + "}"))).isEmpty();
     }
 }
