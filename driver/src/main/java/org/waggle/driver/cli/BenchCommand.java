@@ -48,6 +48,10 @@ import picocli.CommandLine.Option;
         footer = {"", "Example: waggle bench --model path/to/SmolLM2-135M-Instruct"})
 final class BenchCommand implements Callable<Integer> {
     private static final String RECIPE = "bench-against-trl.yaml";
+
+    /** Replaces the recipe's model, whose folder need not exist: the benchmark only reads the recipe's settings. */
+    private static final String NO_FILES = "models={policy: {type: random-llama, alphabet: \"0123456789\"}}";
+
     private static final String NAME = "bench";
     private static final DecoderShape SMOL =
             new DecoderShape(49_152, 576, 1_536, 30, 9, 3, 64, 8_192, 100_000, 1e-5, true);
@@ -65,7 +69,7 @@ final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Recipe recipe = RecipeOptions.read(new RecipeText(RECIPE, resource()), List.of(), spark.surroundings());
+        Recipe recipe = RecipeOptions.read(new RecipeText(RECIPE, resource()), List.of(NO_FILES), spark.surroundings());
         Model model = source == null
                 ? Model.of(DummyModel.of(SMOL))
                 : new ModelLoader(Storages.open())
