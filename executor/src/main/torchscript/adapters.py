@@ -36,9 +36,9 @@ def replace_whole(weights: Tensor, adapter: Tensor, wholes: Tensor, to: torch.dt
         w.copy_(own.to(to))
 
 
-def values_gradient(dadapter: Tensor, wholes: Tensor) -> Tensor:
-    """Where the gradient of the values' rows [n, H] is added, the only ones that an adapter has whole; empty without any."""
-    return cut(dadapter, wholes[:, 3:])[0] if wholes.size(0) > 0 else torch.empty([0])
+def values_gradient(dadapter: Tensor, wholes: Tensor) -> List[Tensor]:
+    """Views for the gradients of the value head [n, H] and its bias [n], as far as the model has them."""
+    return cut(dadapter, wholes[:, 3:])
 
 
 def no_adapters(layers: int) -> List[List[LowRank]]:

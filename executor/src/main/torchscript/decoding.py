@@ -8,7 +8,7 @@ from torch import Tensor
 
 from fixed_cache import decode_into
 from layers import feed_forward, head_norms, linear, repeat_heads, rms_norm, rotary_angles, rotate
-from model import Decoder
+from model import Decoder, norm_index, unpack_numbers, value_head_index
 from onednn import reordered
 from sampling import Sampling, sample
 
@@ -103,9 +103,10 @@ def weights_for_decoding(weights: List[Tensor], numbers: Tensor, reorder: bool) 
     """The same weights with a head even where it is tied and, where it is asked for, the matrices reordered: all but the
     first, in which embeddings are looked up, and the last rows of a critic, which decoding doesn't ask.
     """
-    critic = weights[-1:] if int(numbers[13]) > 0 else weights[:0]
-    count = len(weights) - len(critic)
-    tied = count == 2 + int(numbers[0]) * int(numbers[5])
+    n = unpack_numbers(numbers)
+    count = value_head_index(weights, n)
+    critic = weights[count:]
+    tied = count == norm_index(n) + 1
     own = weights[1:count] + (weights[:1] if tied else [])
     if not reorder:
         return weights[:1] + own + critic

@@ -9,6 +9,27 @@ from typing import List, NamedTuple, Optional
 from torch import Tensor
 
 
+class Numbers(NamedTuple):
+    """The argument `numbers` of api.py is torch.tensor() of this. Java reads the order from here (ScriptNumbers)."""
+
+    layers: int
+    heads: int
+    kv_heads: int
+    head_size: int
+    head_chunk: int
+    layer_weights: int  # tensors per layer
+    qkv_bias: int  # this and the next five: index among a layer's tensors, 0 if absent
+    output_bias: int
+    gate_up_bias: int
+    down_bias: int
+    q_norm: int
+    k_norm: int
+    wide_heads: int  # 0 or 1
+    value_heads: int  # rows of the value head
+    value_bias: int  # 0 or 1
+    lm_head: int  # 0 or 1
+
+
 class Config(NamedTuple):
     heads: int  # Q
     kv_heads: int  # K
@@ -42,28 +63,40 @@ class Decoder(NamedTuple):
     norm: Tensor  # [H]
     head: Tensor  # [V, H]; the embeddings where it is tied to them
     values: Tensor  # [n, H]; [0, H] where the model says none
+    value_bias: Optional[Tensor]  # [n]
     frequencies: Tensor  # [D / 2], of the rotary embedding
     config: Config
 
 
-def decoder(weights: List[Tensor], frequencies: Tensor, numbers: Tensor, eps: float) -> Decoder:
-    """Names the weights, which come as embeddings, layers, last norm, the head unless it is tied or none, and the values'.
-
-    numbers: layers, Q, K, D, head_chunk, weights of a layer, the places in a layer of the six optional ones, 0 for those
-    that the model doesn't have, 1 for wide_heads, the number of values, and 1 for speaks.
-    """
+def unpack_numbers(numbers: Tensor) -> Numbers:
     n: List[int] = numbers.tolist()
-    count, size, places = n[0], n[5], n[6:]
-    layers = [named(weights[1 + i * size : 1 + (i + 1) * size], places) for i in range(count)]
-    norm = 1 + count * size
-    heads = weights[norm + 1 :]
-    values = heads[-1] if n[13] > 0 else weights[0][:0]
-    head = heads[0] if len(heads) > (1 if n[13] > 0 else 0) else weights[0]
-    config = Config(n[1], n[2], n[3], n[4], eps, n[12] > 0, n[14] > 0)
-    return Decoder(weights[0], layers, weights[norm], head, values, frequencies, config)
+    return Numbers(n[0], n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], n[9], n[10], n[11], n[12], n[13], n[14], n[15])
 
 
-def named(w: List[Tensor], places: List[int]) -> Layer:
+def norm_index(n: Numbers) -> int:
+    """Index of the last norm among the weights."""
+    return 1 + n.layers * n.layer_weights
+
+
+def value_head_index(weights: List[Tensor], n: Numbers) -> int:
+    """Index of the value head among the weights; their number if there is none."""
+    return len(weights) - min(n.value_heads, 1) - n.value_bias
+
+
+def decoder(weights: List[Tensor], frequencies: Tensor, numbers: Tensor, eps: float) -> Decoder:
+    """Names the weights: embeddings, layers, last norm, then where present an untied LM head, a value head and its bias."""
+    n = unpack_numbers(numbers)
+    size = n.layer_weights
+    layers = [named(weights[1 + i * size : 1 + (i + 1) * size], n) for i in range(n.layers)]
+    norm, value_head = norm_index(n), value_head_index(weights, n)
+    head = weights[norm + 1] if norm + 1 < value_head else weights[0]
+    values = weights[value_head] if n.value_heads > 0 else weights[0][:0]
+    bias = weights[-1] if n.value_bias > 0 else None
+    config = Config(n.heads, n.kv_heads, n.head_size, n.head_chunk, eps, n.wide_heads > 0, n.lm_head > 0)
+    return Decoder(weights[0], layers, weights[norm], head, values, bias, frequencies, config)
+
+
+def named(w: List[Tensor], n: Numbers) -> Layer:
     return Layer(
         w[0],
         w[1],
@@ -71,12 +104,12 @@ def named(w: List[Tensor], places: List[int]) -> Layer:
         w[3],
         w[4],
         w[5],
-        optional(w, places[0]),
-        optional(w, places[1]),
-        optional(w, places[2]),
-        optional(w, places[3]),
-        optional(w, places[4]),
-        optional(w, places[5]),
+        optional(w, n.qkv_bias),
+        optional(w, n.output_bias),
+        optional(w, n.gate_up_bias),
+        optional(w, n.down_bias),
+        optional(w, n.q_norm),
+        optional(w, n.k_norm),
     )
 
 

@@ -24,12 +24,11 @@ def update_shard(
     second: Tensor,
     gradient: Tensor,
     decaying: Tensor,  # [n, 2]: where stretches that decay begin and end, counted from the shard's first value
-    settings: Tensor,  # [7], float64: number of the update, learning rate, scale, decay, beta1, beta2, epsilon
+    settings: Tensor,  # [9], float64, named below; weights from head_from on are the value head's
 ) -> None:
     """Each operation rounds as Java's does, so that a run may go on in either way."""
     numbers: List[float] = settings.tolist()
-    number, rate, scale, decay, beta1, beta2, epsilon = numbers
-    step = -rate / (1 - beta1**number)
+    number, rate, scale, decay, beta1, beta2, epsilon, head_from, head_rate = numbers
     correction = (1 - beta2**number) ** 0.5
     places: List[List[int]] = decaying.tolist()
     for begin, end in places:
@@ -37,10 +36,15 @@ def update_shard(
         if begin < end:
             weights[begin:end].mul_(1 - rate * decay)
     size = 4194304
-    for w, m, v, d in zip(weights.split(size), first.split(size), second.split(size), gradient.split(size)):
-        g = d * scale
-        m.add_((g - m).mul_(1 - beta1))
-        v.mul_(beta2).add_((g * (1 - beta2)).mul_(g))
-        # On CPUs libtorch's root of float32 isn't the nearest one.
-        root = v.double().sqrt().float()
-        w.add_((m * step).div_(root.div_(correction).add_(epsilon)))
+    head = int(head_from)
+    for begin, end, own_rate in [(0, head, rate), (head, weights.size(0), head_rate)]:
+        step = -own_rate / (1 - beta1**number)
+        for start in range(begin, end, size):
+            stop = min(start + size, end)
+            w, m, v = weights[start:stop], first[start:stop], second[start:stop]
+            g = gradient[start:stop] * scale
+            m.add_((g - m).mul_(1 - beta1))
+            v.mul_(beta2).add_((g * (1 - beta2)).mul_(g))
+            # On CPUs libtorch's root of float32 isn't the nearest one.
+            root = v.double().sqrt().float()
+            w.add_((m * step).div_(root.div_(correction).add_(epsilon)))

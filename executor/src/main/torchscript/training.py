@@ -51,11 +51,13 @@ def all_weights(gradients: Decoder) -> Gradients:
     return Gradients(gradients, no_adapters(len(gradients.layers)))
 
 
-def frozen(model: Decoder, adapters: List[List[LowRank]], dvalues: Tensor) -> Gradients:
-    """Only adapters are trained, and the values' rows."""
+def frozen(model: Decoder, adapters: List[List[LowRank]], dhead: List[Tensor]) -> Gradients:
+    """Only adapters are trained, and the value head, whose gradients go to dhead."""
     e = torch.empty([0])
     layer = Layer(e, e, e, e, e, e, None, None, None, None, e, e)
-    return Gradients(Decoder(e, [layer] * len(model.layers), e, e, dvalues, e, model.config), adapters)
+    dvalues = dhead[0] if len(dhead) > 0 else e
+    dbias = dhead[1] if len(dhead) > 1 else None
+    return Gradients(Decoder(e, [layer] * len(model.layers), e, e, dvalues, dbias, e, model.config), adapters)
 
 
 def forward(model: Decoder, batch: PackedBatch, scored: Scored) -> List[Tensor]:
@@ -75,7 +77,11 @@ def forward(model: Decoder, batch: PackedBatch, scored: Scored) -> List[Tensor]:
     else:
         scores = torch.zeros([2, h.size(0)], device=h.device)
     if model.values.size(0) > 0:
-        scores = torch.cat([scores, model.values.float() @ h.float().t()])
+        values = model.values.float() @ h.float().t()
+        bias = model.value_bias
+        if bias is not None:
+            values = values + bias.float().unsqueeze(1)
+        scores = torch.cat([scores, values])
     return saved + [x, h, scores]
 
 
@@ -93,7 +99,7 @@ def backward(
     else:
         dh = torch.zeros_like(h)
     if model.values.size(0) > 0:
-        values_backward(h, model.values, dw.values, dscores[2:].to(device=h.device, non_blocking=True), dh)
+        values_backward(h, model.values, dw.values, dw.value_bias, dscores[2:].to(device=h.device, non_blocking=True), dh)
     dx = torch.zeros_like(x)
     y, scale = normalized(x, config.eps)
     dy = torch.zeros_like(x)
@@ -111,11 +117,13 @@ def backward(
         add_rows(dw.embeddings, batch.ids, dx)
 
 
-def values_backward(h: Tensor, w: Tensor, dw: Tensor, dvalues: Tensor, dh: Tensor) -> None:
-    """For values = w hᵀ [n, N]: adds dL/dw to dw, unless that is empty, and dL/dh to dh."""
+def values_backward(h: Tensor, w: Tensor, dw: Tensor, dbias: Optional[Tensor], dvalues: Tensor, dh: Tensor) -> None:
+    """For values = w hᵀ + bias [n, N]: adds dL/dw to dw unless that is empty, dL/dbias to dbias, and dL/dh to dh."""
     dh.add_((dvalues.t() @ w.float()).type_as(dh))
     if dw.numel() > 0:
         dw.add_(dvalues @ h.float())
+    if dbias is not None:
+        dbias.add_(dvalues.sum(1))
 
 
 def add_rows(total: Tensor, index: Tensor, rows: Tensor) -> None:

@@ -1,13 +1,20 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.driver.metrics.MetricsLine;
 
 /** PPO: a policy whose model has a critic too. */
 class CriticIT {
@@ -20,8 +27,10 @@ class CriticIT {
             checkpoints: {every: 1, keep-last: 9}
             phases:
               - {type: sft, steps: 30, batch-size: 32, optimizer: {learning-rate: 3e-3}}
-              - {type: ppo, steps: 4, problems: 16, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
+              - {type: ppo, steps: 4, problems: 16, rewards: {sum: {type: column, name: answer}}, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
             """;
+
+    private static final Path EARLIER = Path.of("src/test/resources/critic-without-bias");
 
     @TempDir
     private static Path folder;
@@ -42,8 +51,10 @@ class CriticIT {
         assertThat(whole.metrics().get(33).number("critic/loss").orElseThrow()).isLessThan(first);
 
         Path policy = whole.checkpoint(34).resolve("policy");
-        assertThat(Files.readString(policy.resolve("critic.safetensors"), StandardCharsets.ISO_8859_1))
-                .contains("score.weight");
+        assertThat(Files.readString(policy.resolve("critic/critic.safetensors"), StandardCharsets.ISO_8859_1))
+                .contains("score.weight", "score.bias");
+        assertThat(policy.toFile().list((at, name) -> name.endsWith(".safetensors")))
+                .containsExactly("model.safetensors");
         assertThat(Files.readString(policy.resolve("model.safetensors"), StandardCharsets.ISO_8859_1))
                 .doesNotContain("score.weight");
         Waggle.Outcome written = Waggle.run("generate", policy.toString(), "1+2=", "--max-tokens", "2");
@@ -55,7 +66,7 @@ class CriticIT {
         Waggle.Outcome resumed =
                 Waggle.spark("local[2]", "train", "--resume", stopped.root().toString());
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        for (String file : new String[] {"model.safetensors", "critic.safetensors"}) {
+        for (String file : new String[] {"model.safetensors", "critic/critic.safetensors"}) {
             assertThat(stopped.checkpoint(34).resolve("policy").resolve(file))
                     .hasBinaryContent(Files.readAllBytes(policy.resolve(file)));
         }
@@ -70,5 +81,87 @@ class CriticIT {
         assertThat(outcome.err())
                 .contains("Invalid phases.ppo.advantage: it asks no critic (must be one that does, such as gae")
                 .hasLineCount(1);
+    }
+
+    private static double number(MetricsLine line, String name) {
+        return line.number(name).orElseThrow();
+    }
+
+    /** The reward is the sum in the prompt, whatever the policy writes. */
+    @Test
+    void aCriticStartsAtTheMeanRewardAndLearnsWhatThePromptPredicts() throws IOException {
+        String recipe = """
+                models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 32}}
+                task: {type: addition, min-operand: 1, max-operand: 2, prompt: "{a}+{b}=", held-out: 0}
+                rewards: {sum: {type: column, name: answer}}
+                engine: {lanes: 1, rollout-lanes: 1, shards: 2, precision: float32}
+                phases:
+                  - type: ppo
+                    steps: 8
+                    problems: 64
+                    epochs: 1
+                    sampler: {settings: {max-tokens: 3}}
+                    objective: {type: entropy-bonus, objective: actor-critic}
+                    optimizer: {learning-rate: 1e-5, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}
+                """;
+        List<MetricsLine> lines = trained(Files.writeString(folder.resolve("sums.yaml"), recipe), "sums")
+                .metrics();
+
+        MetricsLine first = lines.get(0);
+        assertThat(number(first, "critic/value")).isCloseTo(number(first, "reward/mean"), within(1e-5));
+        assertThat(number(first, "critic/explained_variance")).isCloseTo(0, within(1e-5));
+        assertThat(number(lines.get(7), "critic/explained_variance")).isGreaterThan(0.2);
+    }
+
+    /** Step 1 of 2 of a run whose critic has no bias and lies beside the model, written by commit 57434d2c. */
+    private static RunFiles earlierRun(String name) throws IOException {
+        RunFiles run = new RunFiles(folder.resolve(name));
+        Path stored = EARLIER.resolve("run");
+        try (Stream<Path> files = Files.walk(stored)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, run.root().resolve(stored.relativize(file)));
+            }
+        }
+        return run;
+    }
+
+    /** The float32 values of a safetensors file, in its order. */
+    private static float[] floats(Path file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.position(Long.BYTES + (int) bytes.getLong(0));
+        float[] values = new float[bytes.remaining() / Float.BYTES];
+        bytes.asFloatBuffer().get(values);
+        return values;
+    }
+
+    @Test
+    void aRunOfAnEarlierReleaseResumesToTheCriticThatReleaseTrained() throws IOException {
+        RunFiles run = earlierRun("resumed");
+        Waggle.Outcome resumed = Waggle.spark(
+                "local[2]",
+                "train",
+                EARLIER.resolve("old.yaml").toString(),
+                "--resume",
+                "auto",
+                "--run",
+                run.root().toString());
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out()).contains("the last 1 of 2 steps");
+        assertThat(floats(run.checkpoint(2).resolve("policy/critic/critic.safetensors")))
+                .containsExactly(floats(EARLIER.resolve("critic-step-2.safetensors")), within(1e-6f));
+    }
+
+    @Test
+    void aCriticThatWasStoredWithoutABiasLoadsWithBiasZero() throws IOException {
+        Path policy = earlierRun("stored").checkpoint(1).resolve("policy");
+        String recipe = Files.readString(EARLIER.resolve("old.yaml"))
+                .replaceFirst("models: .*", "models: {policy: %s}".formatted(policy))
+                .replace("steps: 2", "steps: 1, selector: none");
+        RunFiles run = trained(Files.writeString(folder.resolve("next.yaml"), recipe), "next");
+
+        float[] stored = floats(policy.resolve("critic.safetensors"));
+        assertThat(floats(run.checkpoint(1).resolve("policy/critic/critic.safetensors")))
+                .containsExactly(Arrays.copyOf(stored, stored.length + 1));
     }
 }

@@ -29,6 +29,8 @@ public enum Choice {
     SLOTS("256 where executors have GPUs, else 64"),
     /** Tokens that are computed at once in training. */
     MICRO_BATCH("8192 where executors have GPUs, else 1024"),
+    /** Peak learning rate of a critic's value head. */
+    VALUE_LEARNING_RATE("0.2 divided by the model's hidden size"),
     /** Policy that an objective compares with. */
     REFERENCE("none if the objective uses none, base with an adapter, else initial"),
     /** Highest learning rate. */

@@ -2,6 +2,7 @@ package org.waggle.common.recipe;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Split;
@@ -40,6 +41,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case SHARDS -> Optional.of(plain(shards(), key));
             case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
+            case VALUE_LEARNING_RATE -> Optional.of(plain(valueLearningRate(key), key));
             case REFERENCE -> Optional.of(plain(reference(key), key));
             case LEARNING_RATE -> Optional.of(plain(learningRate(key), key));
             case EVALUATORS -> Optional.of(evaluators(key));
@@ -162,6 +164,19 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         return "%de-%d".formatted(isMedium ? 3 : 1, isAdapted(model) ? exponent - 1 : exponent);
     }
 
+    /** AdamW moves every weight by about the learning rate, so a value moves by that times the hidden size. */
+    private String valueLearningRate(Undecided key) {
+        String model = model(phase(key));
+        int hidden = at(model + ".path")
+                .map(path -> around.checkpoint(path).hiddenSize())
+                .or(() -> node(model + ".hidden-size")
+                        .map(size -> (Integer) records.read(int.class, size, model + ".hidden-size")))
+                .orElse(0);
+        return hidden <= 0
+                ? "0"
+                : String.format(Locale.ROOT, "%.0e", 0.2 / hidden).replace("e-0", "e-");
+    }
+
     /** The phase that a key lies in, such as {@code phases[0]}. */
     private static String phase(Undecided key) {
         return key.path().substring(0, Math.max(0, key.path().indexOf(']') + 1));
@@ -174,7 +189,10 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
     }
 
     private boolean isAdapted(String model) {
-        return at(model + ".adapter.type").filter(type -> !type.equals("none")).isPresent();
+        return at(model + ".adapter.type").filter(type -> !type.equals("none")).isPresent()
+                || at(model + ".path")
+                        .filter(path -> around.checkpoint(path).isAdapter())
+                        .isPresent();
     }
 
     private YamlNode evaluators(Undecided key) {

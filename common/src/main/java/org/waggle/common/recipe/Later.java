@@ -11,4 +11,10 @@ import java.lang.annotation.Target;
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
-public @interface Later {}
+public @interface Later {
+    /**
+     * The value, as YAML, that runs had before the key existed, if new runs get another by default. Such a key is
+     * always written.
+     */
+    String value() default "";
+}

@@ -197,7 +197,22 @@ final class RecipeSchema {
 
         /** What it is in a complete recipe that lacks it; nothing if none may. */
         Optional<YamlNode> ifLacking() {
-            return component.isAnnotationPresent(Later.class) ? otherwise() : Optional.empty();
+            Later later = component.getAnnotation(Later.class);
+            if (later == null) {
+                return Optional.empty();
+            }
+            String place = "earlier value of " + name();
+            return later.value().isEmpty()
+                    ? otherwise()
+                    : Optional.of(new YamlParser(place, line -> place).parse(later.value()));
+        }
+
+        /**
+         * The value that a written recipe leaves out: short and complete recipes mean it alike by the key's absence.
+         */
+        Optional<YamlNode> unwritten() {
+            return ifLacking()
+                    .filter(node -> component.getAnnotation(Later.class).value().isEmpty());
         }
 
         /** How it is decided where a recipe leaves it out. */

@@ -98,7 +98,7 @@ public final class RecipeWriter {
     }
 
     private boolean isLacking(RecipeSchema.Key key, Object value) {
-        return key.ifLacking()
+        return key.unwritten()
                 .map(node -> new RecordReader(schema).read(key.component().getGenericType(), node, key.name()))
                 .filter(value::equals)
                 .isPresent();

@@ -18,8 +18,10 @@ public interface Surroundings {
      *
      * @param parameters number of its weights
      * @param hasChatTemplate whether it can be asked as a chat
+     * @param hiddenSize width of its residual stream
+     * @param isAdapter whether the folder holds an adapter; the numbers are then those of its base
      */
-    record Checkpoint(long parameters, boolean hasChatTemplate) {}
+    record Checkpoint(long parameters, boolean hasChatTemplate, int hiddenSize, boolean isAdapter) {}
 
     /** Where the run will be. */
     Cluster cluster();

@@ -23,6 +23,16 @@ public interface Objective extends Component {
         return 0;
     }
 
+    /** True if the single value of its critic has a bias, which starts at the first batch's mean reward. */
+    default boolean valueBias() {
+        return false;
+    }
+
+    /** Peak learning rate of the value head; 0 for that of the other weights. */
+    default double valueLearningRate() {
+        return 0;
+    }
+
     /**
      * False if it reads nothing but values, so that the model may judge without being able to write. A critic's
      * objective reads both: the model that writes then also says what it expects.

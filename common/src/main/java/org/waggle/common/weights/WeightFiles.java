@@ -28,8 +28,8 @@ public final class WeightFiles implements Closeable {
     /** Name of the file with an adapter's weights. */
     public static final String ADAPTER = "adapter_model.safetensors";
 
-    /** Name of the file with the values of a critic, which other programs don't read. */
-    public static final String CRITIC = "critic.safetensors";
+    /** A critic's value head. In a subfolder, as vLLM loads every safetensors file beside a model without an index. */
+    public static final String CRITIC = "critic/critic.safetensors";
 
     /** What the name of the index ends in, behind that of the file, if there are several instead of it. */
     static final String INDEX = ".index.json";
@@ -191,5 +191,14 @@ public final class WeightFiles implements Closeable {
             throw RunException.input("Cannot read %s: not JSON", index);
         }
         throw RunException.input("Cannot read %s: it has no %s", index, WEIGHT_MAP);
+    }
+
+    /**
+     * Returns the critic's file of a model folder, which need not exist. Older checkpoints have it beside the model.
+     */
+    public static Path critic(Storage storage, Path folder) {
+        Path file = new Path(folder, CRITIC);
+        Path beside = new Path(folder, file.getName());
+        return !storage.exists(file) && storage.exists(beside) ? beside : file;
     }
 }

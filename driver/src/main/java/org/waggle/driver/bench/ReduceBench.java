@@ -55,7 +55,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
     private Policies step(UpdateStage updates, Policies policies) {
         ShardCut cut = context.cut();
         double[] rates = {optimizer.learningRate()};
-        ShardUpdate update = ShardUpdate.of(List.of(optimizer), rates, List.of(1.0), cut, context.specs());
+        ShardUpdate update = ShardUpdate.of(List.of(optimizer), rates, List.of(1.0), cut, context.specs(), 0);
         try (GradientStage.Gradient gradient =
                 new GradientStage(context).reduce(policies, handover -> parts(cut, handover))) {
             return updates.run(update, gradient, policies);

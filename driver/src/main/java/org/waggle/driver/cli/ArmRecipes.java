@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.GivenRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -67,6 +68,11 @@ final class ArmRecipes implements ArmRuns.Arms {
     @Override
     public Collection<Recipe> recipes() {
         return recipes.values().stream().map(Kept::recipe).toList();
+    }
+
+    @Override
+    public Recipe stored(RunFolder run) {
+        return options.stored(around.storage(), run.recipe());
     }
 
     private boolean isKept(String name, String text) {

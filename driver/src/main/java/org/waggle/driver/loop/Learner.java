@@ -46,7 +46,8 @@ public final class Learner {
     public record Learned(Policies policies, WeightedSums sums) {}
 
     /** Descends the objective's gradient once; where nothing was selected, nothing changes. */
-    Learned update(Step step, int update, Experience experience, Policies policies) {
+    Learned update(Step step, int update, Experience experience, Policies current) {
+        Policies policies = update == 0 ? updateStage.withValueBiases(experience.valueBiases(), current) : current;
         if (!experience.plan().hasWork(update)) {
             return new Learned(policies, new WeightedSums());
         }
@@ -62,8 +63,16 @@ public final class Learner {
                     context.each(node -> context.nodeRecipes().get(node).optimizer(step.phase()));
             double[] rates = rates(step, update, recipes, experience);
             List<Double> norms = norms(step, gradient);
-            Policies next =
-                    updateStage.run(ShardUpdate.of(recipes, rates, norms, cut, context.specs()), gradient, policies);
+            Policies next = updateStage.run(
+                    ShardUpdate.of(
+                            recipes,
+                            rates,
+                            norms,
+                            cut,
+                            context.specs(),
+                            step.phase().objective().valueLearningRate()),
+                    gradient,
+                    policies);
             return new Learned(next, report(gradient, rates, norms));
         }
     }

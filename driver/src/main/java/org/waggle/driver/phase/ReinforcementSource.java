@@ -1,6 +1,7 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.spark.api.java.JavaRDD;
@@ -28,6 +29,7 @@ final class ReinforcementSource implements ExperienceSource {
     private final SelectStage selectStage;
     private final Exchange exchange;
     private final SampleStore store;
+    private final Critics critics;
 
     ReinforcementSource(
             Reinforcement phase, RunContext context, Rollouts rollouts, SampleStore store, Exchange exchange) {
@@ -37,22 +39,17 @@ final class ReinforcementSource implements ExperienceSource {
         this.selectStage = new SelectStage(context);
         this.exchange = exchange;
         this.store = store;
+        this.critics = new Critics(phase, context.specs().size());
     }
 
     @Override
     public Experience collect(Step step, Policies policies, ComponentStates states) {
-        NodeDecisions decisions = new NodeDecisions(
-                step,
-                phase,
-                context.nodeRecipes(),
-                exchange.shares(phase),
-                context.seed(),
-                states,
-                context.engine().componentTimeoutSeconds());
+        NodeDecisions decisions = decisions(step, states);
         List<ScoreWorker> judges = scoreWorkers(step);
         Scored own = rollouts.draw(decisions, judges, policies);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
-        Scored scored = round.scored();
+        Map<Integer, Float> biases = critics.initialBiases(step, round.scored());
+        Scored scored = Critics.withBiases(biases, round.scored());
         List<Pick> picks = decisions.picks(scored.summaries());
         TrainingPlan plan = TrainingPlan.of(
                 picks,
@@ -62,6 +59,7 @@ final class ReinforcementSource implements ExperienceSource {
         ItemWorker worker = new ItemWorker(decisions.estimators(node -> scored.of(node, picks)), round.behaviour());
         SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
         numbers.putAll(round.numbers());
+        numbers.putAll(critics.metrics(scored));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         context.describe(step.stage("select"));
         JavaRDD<ArrowBatch> items =
@@ -74,7 +72,19 @@ final class ReinforcementSource implements ExperienceSource {
                 rollouts.temperature(),
                 rollouts.areFresh(),
                 decisions.statesAfter(scored.summaries()),
+                biases,
                 scored::close);
+    }
+
+    private NodeDecisions decisions(Step step, ComponentStates states) {
+        return new NodeDecisions(
+                step,
+                phase,
+                context.nodeRecipes(),
+                exchange.shares(phase),
+                context.seed(),
+                states,
+                context.engine().componentTimeoutSeconds());
     }
 
     private List<ScoreWorker> scoreWorkers(Step step) {

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -63,6 +64,7 @@ final class TextSource implements ExperienceSource {
                 1,
                 true,
                 ComponentStates.NONE,
+                Map.of(),
                 () -> {});
     }
 

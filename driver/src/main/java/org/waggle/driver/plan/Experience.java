@@ -1,6 +1,7 @@
 package org.waggle.driver.plan;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
@@ -17,6 +18,7 @@ import org.waggle.common.data.GroupSummary;
  * @param temperature divides the logits, as it did when sampling
  * @param fresh whether the policies of this step drew it, if anybody did; else its probabilities are those of others
  * @param states what the components keep for the next step
+ * @param valueBiases bias that a new critic gets before the first update, by node; the items assume it already
  * @param source frees what the items were made of
  */
 public record Experience(
@@ -27,6 +29,7 @@ public record Experience(
         double temperature,
         boolean fresh,
         ComponentStates states,
+        Map<Integer, Float> valueBiases,
         Source source)
         implements AutoCloseable {
     /** What the items were made of. */

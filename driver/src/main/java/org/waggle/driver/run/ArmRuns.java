@@ -48,6 +48,9 @@ public final class ArmRuns implements ArmRunner {
 
         /** The recipes of all arms, with each of their seeds. */
         Collection<Recipe> recipes();
+
+        /** The recipe that a run began with. */
+        Recipe stored(RunFolder run);
     }
 
     /**
@@ -106,8 +109,8 @@ public final class ArmRuns implements ArmRunner {
 
     /** Results of another recipe must not pass for this one's. */
     private void requireSame(Recipe recipe, RunFolder folder) {
-        String stored = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
-        if (!stored.equals(writer.write(recipe))) {
+        // Read and written again, as an earlier release wrote fewer keys.
+        if (!writer.write(arms.stored(folder)).equals(writer.write(recipe))) {
             throw RunException.input(
                     "Cannot go on in %s: its recipe differs from the arm's (remove that folder, or choose another --run)",
                     Storage.shown(folder.root()));

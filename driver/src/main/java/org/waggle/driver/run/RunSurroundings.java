@@ -9,6 +9,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -20,6 +21,7 @@ import org.waggle.driver.replay.RecordedSamples;
 import org.waggle.driver.spark.PromisedCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.store.RolloutTable;
+import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DataFormat;
@@ -62,7 +64,10 @@ public final class RunSurroundings implements Surroundings {
                     .model("model", new PromptRecipe.Plain())
                     .spec();
             return new Checkpoint(
-                    model.parameters(), ChatTemplate.of(model.files()).isPresent());
+                    ParameterLayout.of(model.shape()).size(),
+                    ChatTemplate.of(model.files()).isPresent(),
+                    model.shape().hidden(),
+                    model.adapter() instanceof AdapterRecipe.Lora);
         });
     }
 

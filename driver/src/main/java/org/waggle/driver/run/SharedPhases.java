@@ -10,7 +10,7 @@ import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeWriter;
-import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ValueHead;
 
 /**
  * What arms of a comparison begin with alike, to the letter and with the same seed, so that it is run once.
@@ -57,8 +57,8 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         String trained = recipe.phases().get(count - 1).model();
         List<Recipe> parts = beginning(recipe, count).parts();
         int last = parts.size() - 1;
-        return Models.values(trained, parts.get(last))
-                        == Models.values(trained, recipe.parts().get(last))
+        return ValueHead.of(trained, parts.get(last))
+                        .equals(ValueHead.of(trained, recipe.parts().get(last)))
                 && !asksUntrained(recipe, count);
     }
 

@@ -30,7 +30,7 @@ import org.waggle.executor.policy.ModelSpec;
 /**
  * Checkpoints, written and read by the executors: the master weights of a node stream in float32 through one task into
  * {@code NODE/model.safetensors}, or those of an adapter into {@code NODE/adapter_model.safetensors}, those of a critic
- * into {@code NODE/critic.safetensors}, and each shard of its moments into {@code NODE-optimizer/}.
+ * into {@code NODE/critic/}, and each shard of its moments into {@code NODE-optimizer/}.
  */
 public final class CheckpointStage {
     private static final String REFERENCE = "-reference";

@@ -77,8 +77,8 @@ public final class GradientStage {
             List<GradientWorker> workers, Policies policies, ReferenceRecipe reference, Handover handover) {
         return new LaneWork(
                 List.copyOf(workers),
-                PolicyGather.of(context, "policy", policies.version()),
-                PolicyGather.of(context, "reference", policies.referenceVersion()),
+                PolicyGather.of(context, policies),
+                PolicyGather.ofReference(context, policies),
                 reference instanceof ReferenceRecipe.Base,
                 context.cut(),
                 context.engine().gradientTransport(),

@@ -7,6 +7,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.state.NodeModels;
+import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ParameterLayout;
@@ -25,20 +26,37 @@ import org.waggle.executor.policy.PolicyKey;
  * @param run unique for each start of a driver
  * @param model what is gathered: {@code policy} or {@code reference}
  * @param version updates that the weights have seen
+ * @param revision rises whenever the weights change, also without an update
  * @param engine how the policy computes
  */
-public record PolicyGather(Broadcast<NodeModels> nodes, String run, String model, long version, EngineRecipe engine)
+public record PolicyGather(
+        Broadcast<NodeModels> nodes, String run, String model, long version, long revision, EngineRecipe engine)
         implements Serializable {
 
-    /** Gathers the policies of a version. */
-    public static PolicyGather of(RunContext context, String model, long version) {
-        return new PolicyGather(context.nodes(), context.run(), model, version, context.engine());
+    /** Gathers the policies. */
+    public static PolicyGather of(RunContext context, Policies policies) {
+        return new PolicyGather(
+                context.nodes(),
+                context.run(),
+                "policy",
+                policies.version(),
+                policies.weights().id(),
+                context.engine());
+    }
+
+    /** Gathers their reference policies. */
+    static PolicyGather ofReference(RunContext context, Policies policies) {
+        long revision = policies.referenceVersion();
+        return new PolicyGather(context.nodes(), context.run(), "reference", revision, revision, context.engine());
     }
 
     /** Works with the policy of a node. */
     public <R> R use(int node, Iterable<WeightShard> shards, Function<OpenPolicy, R> work) {
         return PolicyCache.shared()
-                .use(new PolicyKey(run, model, node, version, isAdapted(node)), () -> open(node, source(shards)), work);
+                .use(
+                        new PolicyKey(run, model, node, revision, isAdapted(node)),
+                        () -> open(node, source(shards)),
+                        work);
     }
 
     private boolean isAdapted(int node) {

@@ -59,7 +59,7 @@ public final class RolloutStage {
         JavaRDD<Message<List<RolloutRequest>>> work = context.spark().parallelize(deal(requests), lanes.count());
         LaneWork lane = new LaneWork(
                 List.copyOf(workers),
-                PolicyGather.of(context, "policy", policies.version()),
+                PolicyGather.of(context, policies),
                 notes,
                 partitions,
                 context.spark().sc().longAccumulator("completions"),

@@ -20,10 +20,19 @@ import org.waggle.executor.policy.ModelSpec;
  * @param optimizers one for each node, as matrices lie elsewhere in each, [nodes]
  * @param scales what each node's gradient is multiplied by, [nodes]
  * @param learningRates rate of this update, [nodes]; NaN for a node that had nothing to train on and stays as it is
+ * @param heads value head of each node, [nodes]
  * @param cut which node a shard belongs to
  */
-public record ShardUpdate(List<AdamW> optimizers, double[] scales, double[] learningRates, ShardCut cut)
+public record ShardUpdate(
+        List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardCut cut)
         implements Serializable {
+    /**
+     * A value head.
+     *
+     * @param from index of its first weight; the length of the vector if there is none
+     * @param rateFactor its learning rate divided by that of the other weights
+     */
+    public record Head(long from, double rateFactor) implements Serializable {}
 
     /**
      * An update.
@@ -31,20 +40,33 @@ public record ShardUpdate(List<AdamW> optimizers, double[] scales, double[] lear
      * @param recipes how each node is updated, [nodes]
      * @param learningRates rate of this update, [nodes]; NaN for a node that stays as it is
      * @param norms norm of each node's whole gradient, [nodes]
+     * @param valueRate peak learning rate of value heads; 0 for that of the other weights
      */
     public static ShardUpdate of(
             List<OptimizerRecipe> recipes,
             double[] learningRates,
             List<Double> norms,
             ShardCut cut,
-            List<ModelSpec> specs) {
+            List<ModelSpec> specs,
+            double valueRate) {
+        List<Head> heads = new ArrayList<>();
         List<AdamW> optimizers = new ArrayList<>();
         double[] scales = new double[specs.size()];
         for (int node = 0; node < scales.length; node++) {
             optimizers.add(new AdamW(recipes.get(node), matrices(specs.get(node))));
             scales[node] = GradientNorm.scale(norms.get(node), recipes.get(node).clipNorm());
+            heads.add(new Head(
+                    headFrom(specs.get(node)),
+                    valueRate == 0 ? 1 : valueRate / recipes.get(node).learningRate()));
         }
-        return new ShardUpdate(optimizers, scales, learningRates, cut);
+        return new ShardUpdate(optimizers, scales, learningRates, heads, cut);
+    }
+
+    private static long headFrom(ModelSpec spec) {
+        return spec.trained().stream()
+                .filter(parameter -> !parameter.isValueHead())
+                .mapToLong(Parameter::size)
+                .sum();
     }
 
     private static List<FlatRange> matrices(ModelSpec spec) {
@@ -65,7 +87,13 @@ public record ShardUpdate(List<AdamW> optimizers, double[] scales, double[] lear
             return new StateShard(shard.index(), shard.updates(), values);
         }
         long number = shard.updates() + 1;
-        AdamW.Update update = new AdamW.Update(Math.toIntExact(number), learningRates[node], scales[node]);
+        Head head = heads.get(node);
+        AdamW.Update update = new AdamW.Update(
+                Math.toIntExact(number),
+                learningRates[node],
+                scales[node],
+                head.from(),
+                learningRates[node] * head.rateFactor());
         values.update(optimizers.get(node), gradient.held(), update);
         return new StateShard(shard.index(), number, values);
     }

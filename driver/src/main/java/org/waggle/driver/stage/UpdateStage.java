@@ -2,6 +2,7 @@ package org.waggle.driver.stage;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.function.FlatMapFunction2;
 import org.apache.spark.storage.StorageLevel;
@@ -12,6 +13,7 @@ import org.waggle.driver.state.ShardCut;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.WeightShard;
+import org.waggle.executor.optimizer.OptimizerShard;
 
 /**
  * Update: each shard of the gradient meets its shard of the weights, and AdamW makes the next version. The old version
@@ -38,6 +40,35 @@ public final class UpdateStage {
         };
         Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
         gradient.spent();
+        return next;
+    }
+
+    /**
+     * Sets the bias of critics, which is the last weight of a node, and releases the old state. This is no update: the
+     * version and the moments stay.
+     *
+     * @param biases by node; usually empty
+     */
+    public Policies withValueBiases(Map<Integer, Float> biases, Policies policies) {
+        if (biases.isEmpty()) {
+            return policies;
+        }
+        context.stop().commit();
+        ShardCut cut = context.cut();
+        JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
+            int node = cut.node(shard.index());
+            long last = cut.parameters()[node] - 1 - cut.from(shard.index());
+            Float bias = biases.get(node);
+            if (bias == null || last < 0 || last >= cut.length(shard.index())) {
+                return shard;
+            }
+            OptimizerShard values = shard.values().copy();
+            values.weights()[(int) last] = bias;
+            return new StateShard(shard.index(), shard.updates(), values);
+        });
+        Policies next =
+                keep(policies.version(), policies.momentUpdates(), state).withReference(policies.reference());
+        release(policies);
         return next;
     }
 

@@ -142,7 +142,7 @@ final class ExchangeStage {
                                 ScoredGroupCodec::encode)))
                 .partitionBy(new IndexPartitioner(lanes.nodes() * perNode))
                 .values();
-        Seen seen = new Seen(arrival, PolicyGather.of(context, "policy", policies.version()));
+        Seen seen = new Seen(arrival, PolicyGather.of(context, policies));
         JavaRDD<ArrowBatch> batches =
                 GatherRdd.of(dealt, 0, List.of(policies.weights()), lanes, seen).persist(context.storage());
         return new Taken(batches, taken.reports(), taken.judged());

@@ -18,6 +18,7 @@ import org.waggle.driver.state.ShardCut;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.driver.state.StateShard;
 import org.waggle.executor.optimizer.AdamW;
+import org.waggle.executor.optimizer.OptimizerShard;
 
 /** From the lanes' parts of a shard to its next version. */
 class ShardUpdateTest {
@@ -27,6 +28,7 @@ class ShardUpdateTest {
             List.of(new AdamW(RECIPE, List.of())),
             new double[] {1},
             new double[] {0.5},
+            List.of(new ShardUpdate.Head(3, 1)),
             new ShardCut(new long[] {3}, 1));
 
     private static final StateHolding ON_EXECUTORS = new StateHolding.OnExecutors();
@@ -63,7 +65,11 @@ class ShardUpdateTest {
     @Test
     void aNodeWithNothingToTrainOnStaysAsItIs() {
         ShardUpdate idle = new ShardUpdate(
-                UPDATE.optimizers(), UPDATE.scales(), new double[] {Double.NaN}, new ShardCut(new long[] {3}, 1));
+                UPDATE.optimizers(),
+                UPDATE.scales(),
+                new double[] {Double.NaN},
+                UPDATE.heads(),
+                new ShardCut(new long[] {3}, 1));
         StateShard old = state();
         StateShard next = idle.apply(old, ON_EXECUTORS.next(old), gradient());
         assertThat(next.values().weights()).containsExactly(1, 2, 3);
@@ -83,5 +89,14 @@ class ShardUpdateTest {
                 .isInstanceOf(RunException.class)
                 .hasMessage(
                         "Cannot update shard 0 again: its values were given away (resume from the last checkpoint)");
+    }
+
+    /** AdamW's first update moves each weight by its learning rate. */
+    @Test
+    void theValueHeadMovesAtItsOwnRate() {
+        OptimizerShard zeros = OptimizerShard.fresh(10, new float[3]);
+        OptimizerShard next =
+                new AdamW(RECIPE, List.of()).update(zeros, new float[] {1, 1, -1}, new AdamW.Update(1, 0.5, 1, 11, 4));
+        assertThat(next.weights()).containsExactly(new float[] {-0.5f, -4, 4}, within(1e-5f));
     }
 }

@@ -28,7 +28,7 @@ public record GeneralizedAdvantage(
         @Default("1") @Doc("What a reward is worth one token earlier, in (0, 1].")
         double gamma,
 
-        @Default("0.95")
+        @Default("1")
         @Doc(
                 "How far ahead a token is judged by what really came, in [0, 1]: at 0 by the critic's next value, at 1 by the reward alone.")
         double lambda,

@@ -48,7 +48,7 @@ public final class AdapterLayout {
         for (Parameter parameter : ParameterLayout.of(shape).parameters()) {
             if (parameter.isMatrix() && lora.targets().contains(module(parameter.name()))) {
                 layout.add(parameter, lora.rank());
-            } else if (parameter.name().equals(ParameterLayout.VALUES)) {
+            } else if (parameter.isValueHead()) {
                 layout.addWhole(parameter);
             }
         }
@@ -80,7 +80,9 @@ public final class AdapterLayout {
 
     private static long[] cuts(Stream<Parameter> matrices) {
         return matrices.flatMapToLong(matrix -> LongStream.of(
-                        matrix.offset(), matrix.shape().get(0), matrix.shape().get(1)))
+                        matrix.offset(),
+                        matrix.shape().get(0),
+                        matrix.isMatrix() ? matrix.shape().get(1) : 0))
                 .toArray();
     }
 
@@ -99,8 +101,8 @@ public final class AdapterLayout {
     }
 
     private void addWhole(Parameter base) {
-        wholes.add(new Whole(
-                base, parameter(VALUES, base.shape().get(0), base.shape().get(1))));
+        wholes.add(new Whole(base, new Parameter(PREFIX + base.name(), base.shape(), size)));
+        size += base.size();
     }
 
     private Parameter parameter(String name, int rows, int columns) {

@@ -9,9 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -46,24 +44,8 @@ public final class DecoderPolicy implements AutoCloseable {
                 IValue.listFrom(parameters.stream().map(PtNDArray.class::cast).toArray(PtNDArray[]::new));
         this.frequencies = onDevice(
                 Tensors.floats(manager, shape.rotary().inverseFrequencies(shape.headSize()), shape.headSize() / 2));
-        int[] numbers = numbers(shape, settings, layout);
+        int[] numbers = ScriptNumbers.of(shape, settings, layout);
         this.numbers = Tensors.longs(manager, numbers, numbers.length);
-    }
-
-    /** What the script calls c. */
-    private static int[] numbers(DecoderShape shape, ComputeSettings settings, ParameterLayout layout) {
-        IntStream first = IntStream.of(
-                shape.layers(),
-                shape.heads(),
-                shape.keyValueHeads(),
-                shape.headSize(),
-                settings.headChunkTokens(),
-                layout.layerStride());
-        boolean wideHeads = TorchRuntime.instance().widensHeads(settings.device());
-        IntStream last = IntStream.of(wideHeads ? 1 : 0, shape.values(), shape.speaks() ? 1 : 0);
-        return Stream.of(first, IntStream.of(layout.optionalPlaces()), last)
-                .flatMapToInt(numbers -> numbers)
-                .toArray();
     }
 
     /**

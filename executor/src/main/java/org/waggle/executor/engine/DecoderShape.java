@@ -22,6 +22,7 @@ import org.waggle.common.failure.Check;
  * @param optional which of the optional parameters each layer has
  * @param speaks whether it has a language model's head; a judge has only values
  * @param values numbers that it says of a text, each by a row of its own that the last hidden state is multiplied with
+ * @param valueBias whether a bias is added to each value
  */
 public record DecoderShape(
         int vocabulary,
@@ -37,7 +38,8 @@ public record DecoderShape(
         boolean tiedEmbeddings,
         Set<OptionalParameter> optional,
         boolean speaks,
-        int values)
+        int values,
+        boolean valueBias)
         implements Serializable {
     private static final int LARGEST = 1 << 24;
     private static final int MOST_LAYERS = 1 << 12;
@@ -89,20 +91,26 @@ public record DecoderShape(
                 tiedEmbeddings,
                 optional,
                 true,
-                0);
+                0,
+                false);
     }
 
     /** The same decoder, which also says values if it writes. */
     public DecoderShape withValues(int ofValues) {
-        return with(speaks, ofValues);
+        return with(speaks, ofValues, false);
+    }
+
+    /** The same decoder with a bias in its value head. */
+    public DecoderShape withValueBias() {
+        return with(speaks, values, values > 0);
     }
 
     /** The same decoder with values in place of the language model's head. */
     public DecoderShape asJudge(int ofValues) {
-        return with(false, ofValues);
+        return with(false, ofValues, false);
     }
 
-    private DecoderShape with(boolean speaking, int ofValues) {
+    private DecoderShape with(boolean speaking, int ofValues, boolean biased) {
         return new DecoderShape(
                 vocabulary,
                 hidden,
@@ -117,7 +125,8 @@ public record DecoderShape(
                 tiedEmbeddings,
                 optional,
                 speaking,
-                ofValues);
+                ofValues,
+                biased);
     }
 
     /** A plain Llama: rotary embeddings of the default type, none of the optional parameters. */

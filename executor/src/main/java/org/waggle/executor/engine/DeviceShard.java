@@ -101,7 +101,7 @@ public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMo
         return Tensors.longs(scope, places, ranges.size(), 2);
     }
 
-    private static PtNDArray numbers(OptimizerRecipe settings, AdamW.Update update, PtNDManager scope) {
+    private PtNDArray numbers(OptimizerRecipe settings, AdamW.Update update, PtNDManager scope) {
         return Tensors.doubles(
                 scope,
                 update.number(),
@@ -110,6 +110,8 @@ public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMo
                 settings.weightDecay(),
                 settings.beta1(),
                 settings.beta2(),
-                settings.epsilon());
+                settings.epsilon(),
+                update.beforeHead(start, weights.length()),
+                update.headRate());
     }
 }

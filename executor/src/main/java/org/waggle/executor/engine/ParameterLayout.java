@@ -21,6 +21,9 @@ public final class ParameterLayout {
     /** Name of the values' rows, as transformers' classifiers have them. */
     public static final String VALUES = "score.weight";
 
+    /** Name of the value head's bias, which only a critic has. */
+    public static final String VALUE_BIAS = "score.bias";
+
     /**
      * One parameter.
      *
@@ -32,6 +35,11 @@ public final class ParameterLayout {
         /** Number of values. */
         public long size() {
             return shape.stream().mapToLong(Integer::longValue).reduce(1, (a, b) -> a * b);
+        }
+
+        /** Whether it belongs to the value head, which ends the flat vector of a model and of an adapter. */
+        public boolean isValueHead() {
+            return name.endsWith(VALUES) || name.endsWith(VALUE_BIAS);
         }
 
         /** Whether it is a matrix; vectors (norms, biases) are left out of weight decay. */
@@ -67,6 +75,9 @@ public final class ParameterLayout {
         }
         if (shape.values() > 0) {
             layout.matrix(shape.hidden(), new Rows(VALUES, shape.values()));
+        }
+        if (shape.valueBias()) {
+            layout.vector(new Rows(VALUE_BIAS, shape.values()));
         }
         return layout;
     }
@@ -107,12 +118,9 @@ public final class ParameterLayout {
         return ALWAYS + optional.size();
     }
 
-    /** The place of each {@link OptionalParameter} in a layer, 0 where the model has none. */
-    int[] optionalPlaces() {
-        return Arrays.stream(OptionalParameter.values())
-                .mapToInt(optional::indexOf)
-                .map(index -> index < 0 ? 0 : ALWAYS + index)
-                .toArray();
+    /** Index of an optional parameter among the tensors of a layer; 0 if the model lacks it. */
+    int indexInLayer(OptionalParameter parameter) {
+        return optional.contains(parameter) ? ALWAYS + optional.indexOf(parameter) : 0;
     }
 
     private void layer(String prefix) {

@@ -41,7 +41,7 @@ final class TorchArchive {
         return ScriptLinker.link(CLASS, CALLED, file -> text(absent.contains(file) ? "without_" + file : file));
     }
 
-    private static String text(String file) {
+    static String text(String file) {
         String resource = "/torchscript/" + file + ".py";
         try (InputStream in = TorchArchive.class.getResourceAsStream(resource)) {
             if (in == null) {

@@ -1,8 +1,12 @@
 package org.waggle.executor.gradient;
 
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.ScoredGroup;
 import org.waggle.executor.engine.DecoderPolicy;
 
 /**
@@ -17,5 +21,36 @@ public record CriticValues(int microBatchTokens) implements Serializable {
         return DrawnSequences.noted(
                 groups,
                 (place, completion) -> completion.with(completion.trace().with(values[place][0])));
+    }
+
+    /** Returns the value before each token, [completions][tokens]. */
+    public static float[][] of(ScoredGroup group) {
+        return group.group().completions().stream()
+                .map(completion -> Arrays.copyOf(completion.trace().values(), completion.length()))
+                .toArray(float[][]::new);
+    }
+
+    /** Returns value minus return for each token, [completions][tokens]. */
+    public static float[][] errors(ScoredGroup group, float[][] returns) {
+        float[][] errors = of(group);
+        for (int i = 0; i < errors.length; i++) {
+            for (int token = 0; token < errors[i].length; token++) {
+                errors[i][token] -= returns[i][token];
+            }
+        }
+        return errors;
+    }
+
+    /** Returns the group with a number added to all values. */
+    public static ScoredGroup shifted(ScoredGroup group, float bias) {
+        List<Completion> completions = new ArrayList<>();
+        for (Completion completion : group.group().completions()) {
+            float[] values = completion.trace().values().clone();
+            for (int token = 0; token < values.length; token++) {
+                values[token] += bias;
+            }
+            completions.add(completion.with(completion.trace().with(values)));
+        }
+        return new ScoredGroup(group.group().with(completions), group.channels(), group.rewards());
     }
 }

@@ -21,6 +21,7 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.RandomAdapter;
 import org.waggle.executor.policy.RandomWeights;
+import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -100,8 +101,8 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     }
 
     /** This model with values that it says besides what it writes; new ones are 0, what is in no file. */
-    Model withValues(int values) {
-        return values == 0 ? this : new Model(spec.withValues(values), weights, base, hints);
+    Model withValues(ValueHead head) {
+        return head.values() == 0 ? this : new Model(spec.withValues(head), weights, base, hints);
     }
 
     /** This model with a critic that was trained with it. */

@@ -25,6 +25,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -127,15 +128,15 @@ public record ModelFolder(Storage storage, Path folder) {
      * Opens the model as one that also says values: those of the critic in the folder, if there is one with as many;
      * else new ones that begin at 0.
      */
-    Model writer(String name, PromptRecipe prompts, int values) {
-        Model opened = model(name, prompts).withValues(values);
-        Path critic = new Path(folder, WeightFiles.CRITIC);
-        if (values == 0 || !storage.exists(critic)) {
+    Model writer(String name, PromptRecipe prompts, ValueHead head) {
+        Model opened = model(name, prompts).withValues(head);
+        if (head.values() == 0 || !storage.exists(WeightFiles.critic(storage, folder))) {
             return opened;
         }
-        check(critic, opened.spec().critic(), CONFIG);
-        return opened.withCritic(
-                StoredWeights.critic(new SerializableStorage(storage.configuration()), folder, opened.spec()));
+        StoredWeights critic =
+                StoredWeights.critic(new SerializableStorage(storage.configuration()), folder, opened.spec());
+        check(new Path(critic.file()), critic.parameters(), CONFIG);
+        return opened.withCritic(critic);
     }
 
     /**

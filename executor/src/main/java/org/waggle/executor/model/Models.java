@@ -21,6 +21,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.policy.ValueHead;
 
 /** The models that a recipe names. */
 public final class Models {
@@ -127,19 +128,20 @@ public final class Models {
     }
 
     private static Model open(String name, ModelRecipe model, Recipe recipe, Storage storage) {
-        int values = values(name, recipe);
+        ValueHead head = ValueHead.of(name, recipe);
+        int values = head.values();
         boolean judges = trains(name, recipe).anyMatch(objective -> !objective.trainsWriter());
         if (model instanceof Pretrained pretrained) {
             ModelFolder folder = new ModelFolder(storage, storage.qualified(pretrained.path()));
             Model opened = judges
                     ? folder.judge(name, pretrained.prompts(), values)
-                    : folder.writer(name, pretrained.prompts(), values);
+                    : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(opened, pretrained, new Seed(recipe.seed()), storage);
         }
         return judges
                 ? Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), values)
                 : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()))
-                        .withValues(values);
+                        .withValues(head);
     }
 
     /** Losses that phases descend with a model. */
@@ -147,11 +149,6 @@ public final class Models {
         return recipe.phases().stream()
                 .filter(phase -> phase.model().equals(name))
                 .map(PhaseRecipe::objective);
-    }
-
-    /** How many values the model must say, by the phases that train it. */
-    public static int values(String name, Recipe recipe) {
-        return trains(name, recipe).mapToInt(Objective::values).max().orElse(0);
     }
 
     private static Model withAdapter(Model opened, Pretrained recipe, Seed seed, Storage storage) {

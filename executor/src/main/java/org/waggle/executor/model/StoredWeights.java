@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
@@ -47,9 +48,16 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return spec.critic().isEmpty() ? model : model.with(critic(hadoop, folder, spec));
     }
 
-    /** The critic of a model, in its folder. */
+    /** The critic of a model, in its folder. One that was stored without a bias gets bias 0. */
     public static StoredWeights critic(SerializableStorage hadoop, Path folder, ModelSpec spec) {
-        return new StoredWeights(hadoop, new Path(folder, WeightFiles.CRITIC).toString(), spec.critic());
+        Storage storage = hadoop.open();
+        Path file = WeightFiles.critic(storage, folder);
+        try (WeightFiles files = WeightFiles.open(storage, file)) {
+            List<Parameter> stored = spec.critic().stream()
+                    .filter(parameter -> parameter.isMatrix() || files.has(parameter.name()))
+                    .toList();
+            return new StoredWeights(hadoop, file.toString(), stored);
+        }
     }
 
     /** These and others of the same flat vector. */

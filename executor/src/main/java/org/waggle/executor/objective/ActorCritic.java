@@ -2,19 +2,22 @@ package org.waggle.executor.objective;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.data.Auto;
 import org.waggle.common.data.BatchTotals;
+import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The loss of a policy and, beside it, of a critic that shares all of the model but a row of its own. With the critic's
+ * The loss of a policy and, beside it, of a critic that shares all of the model but its value head. With the critic's
  * value v of a token, its value v_old when that was sampled, and the return R:
  *
  * <pre>
@@ -36,7 +39,17 @@ public record ActorCritic(
         double valueClip,
 
         @Default("token-mean") @Doc("How errors are averaged: token-mean, sequence-mean or fixed-length-mean.")
-        Aggregation aggregation)
+        Aggregation aggregation,
+
+        @Later("false")
+        @Default("true")
+        @Doc("Whether the value head has a bias; that of a new critic starts at the first batch's mean reward.")
+        boolean valueBias,
+
+        @Later("0")
+        @Auto(Choice.VALUE_LEARNING_RATE)
+        @Doc("Peak learning rate of the value head, which follows the optimizer's schedule; 0 for the policy's rate.")
+        double valueLearningRate)
         implements Objective {
     /** Checks every range. */
     public ActorCritic {
@@ -46,6 +59,11 @@ public record ActorCritic(
                 valueCoefficient,
                 "must be > 0");
         Check.that(valueClip > 0, "value-clip", valueClip, "must be > 0");
+        Check.that(
+                valueLearningRate >= 0 && Double.isFinite(valueLearningRate),
+                "value-learning-rate",
+                valueLearningRate,
+                "must be >= 0");
         Check.that(policy.values() == 0, "policy", "an objective with values", "must be a policy's alone");
     }
 

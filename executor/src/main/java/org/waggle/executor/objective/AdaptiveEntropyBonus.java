@@ -39,26 +39,11 @@ public record AdaptiveEntropyBonus(
 
         @Default("sequence-mean") @Doc("How entropies are averaged: sequence-mean, token-mean or fixed-length-mean.")
         Aggregation aggregation)
-        implements Objective {
+        implements ObjectiveWrapper {
     /** Checks every range. */
     public AdaptiveEntropyBonus {
         Check.that(scale > 0 && Double.isFinite(scale), "scale", scale, "must be > 0");
         Check.that(cap > 0 && Double.isFinite(cap), "cap", cap, "must be > 0");
-    }
-
-    @Override
-    public boolean usesReference() {
-        return objective.usesReference();
-    }
-
-    @Override
-    public boolean comparesPairs() {
-        return objective.comparesPairs();
-    }
-
-    @Override
-    public boolean comparesTypical() {
-        return objective.comparesTypical();
     }
 
     @Override

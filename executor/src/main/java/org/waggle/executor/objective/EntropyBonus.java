@@ -28,7 +28,7 @@ public record EntropyBonus(
 
         @Default("token-mean") @Doc("How entropies are averaged: token-mean, sequence-mean or fixed-length-mean.")
         Aggregation aggregation)
-        implements Objective {
+        implements ObjectiveWrapper {
     /** Checks the coefficient. */
     public EntropyBonus {
         Check.that(
@@ -36,21 +36,6 @@ public record EntropyBonus(
                 "coefficient",
                 coefficient,
                 "must be > 0; leave the bonus out for none");
-    }
-
-    @Override
-    public boolean usesReference() {
-        return objective.usesReference();
-    }
-
-    @Override
-    public boolean comparesPairs() {
-        return objective.comparesPairs();
-    }
-
-    @Override
-    public boolean comparesTypical() {
-        return objective.comparesTypical();
     }
 
     @Override

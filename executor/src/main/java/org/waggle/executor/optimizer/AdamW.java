@@ -36,8 +36,21 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
      * @param number updates of these moments so far, this one included: from 1
      * @param learningRate its learning rate
      * @param gradientScale multiplies the gradient: {@link GradientNorm#scale}
+     * @param headFrom index in the flat vector at which the value head begins
+     * @param headRate learning rate from there on; weight decay follows {@code learningRate} everywhere
      */
-    public record Update(int number, double learningRate, double gradientScale) implements Serializable {}
+    public record Update(int number, double learningRate, double gradientScale, long headFrom, double headRate)
+            implements Serializable {
+        /** An update with one learning rate. */
+        public Update(int number, double learningRate, double gradientScale) {
+            this(number, learningRate, gradientScale, Long.MAX_VALUE, learningRate);
+        }
+
+        /** Returns how many elements of a shard precede the value head. */
+        public int beforeHead(long start, int elements) {
+            return (int) Math.min(Math.max(headFrom - start, 0), elements);
+        }
+    }
 
     /**
      * The shard after an update; the given one is left as it is.
@@ -64,10 +77,13 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
         decay(shard, update);
         // By way of a small array: the compiler vectorises over arrays only.
         float[] piece = new float[PIECE];
-        for (int from = 0; from < elements; from += PIECE) {
-            int count = Math.min(PIECE, elements - from);
+        int head = update.beforeHead(shard.start(), elements);
+        int from = 0;
+        while (from < elements) {
+            int count = Math.min(PIECE, (from < head ? head : elements) - from);
             gradient.get(gradient.position() + from, piece, 0, count);
-            descend(shard, from, piece, count, update);
+            descend(shard, from, piece, count, update, from < head ? update.learningRate() : update.headRate());
+            from += count;
         }
     }
 
@@ -84,13 +100,13 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
         }
     }
 
-    private void descend(OptimizerShard shard, int from, float[] gradient, int count, Update update) {
+    private void descend(OptimizerShard shard, int from, float[] gradient, int count, Update update, double rate) {
         float scale = (float) update.gradientScale();
         float toFirst = (float) (1 - settings.beta1());
         float keepSecond = (float) settings.beta2();
         float toSecond = (float) (1 - settings.beta2());
         float epsilon = (float) settings.epsilon();
-        float step = (float) (-update.learningRate() / (1 - Math.pow(settings.beta1(), update.number())));
+        float step = (float) (-rate / (1 - Math.pow(settings.beta1(), update.number())));
         float correction = (float) Math.sqrt(1 - Math.pow(settings.beta2(), update.number()));
         float[] weights = shard.weights();
         float[] first = shard.firstMoment();

@@ -52,7 +52,7 @@ public record ModelSpec(
     }
 
     private boolean isCritics(Parameter parameter) {
-        return shape.speaks() && parameter.name().endsWith(ParameterLayout.VALUES);
+        return shape.speaks() && parameter.isValueHead();
     }
 
     /**
@@ -74,8 +74,8 @@ public record ModelSpec(
     }
 
     /** The same model, which says values too. */
-    public ModelSpec withValues(int values) {
-        return new ModelSpec(name, shape.withValues(values), files, prompts, adapter);
+    public ModelSpec withValues(ValueHead head) {
+        return new ModelSpec(name, head.addedTo(shape), files, prompts, adapter);
     }
 
     /** The same model, given prompts in another way. */

@@ -8,7 +8,7 @@ import java.io.Serializable;
  * @param run unique for each start of a driver
  * @param model what was gathered: a policy, a reference, a base
  * @param node whose it is
- * @param version number of updates that the weights have seen
+ * @param version rises whenever the weights change
  * @param inTurn whether the nodes' weights of this model are open one after the other, not side by side: each is a
  *     whole copy that is quickly made of what all of them share
  */

@@ -23,7 +23,8 @@ public record RandomAdapter(DecoderShape shape, Lora lora, InitialWeights base, 
     @Override
     public float[] read(long from, int length) {
         float[] values = new float[length];
-        for (Parameter parameter : AdapterLayout.of(shape, lora).parameters()) {
+        AdapterLayout layout = AdapterLayout.of(shape, lora);
+        for (Parameter parameter : layout.parameters()) {
             long begin = Math.max(from, parameter.offset());
             long end = Math.min(from + length, parameter.offset() + parameter.size());
             if (parameter.name().endsWith(A)) {
@@ -34,9 +35,9 @@ public record RandomAdapter(DecoderShape shape, Lora lora, InitialWeights base, 
                     values[(int) (i - from)] = (float) (bound * (2 * uniform - 1));
                 }
             }
-            if (parameter.name().equals(AdapterLayout.VALUES) && begin < end) {
+            if (parameter.isValueHead() && begin < end) {
                 // The last rows of both vectors.
-                long toBase = ParameterLayout.of(shape).size() - parameter.offset() - parameter.size();
+                long toBase = ParameterLayout.of(shape).size() - layout.size();
                 float[] own = base.read(begin + toBase, (int) (end - begin));
                 System.arraycopy(own, 0, values, (int) (begin - from), own.length);
             }

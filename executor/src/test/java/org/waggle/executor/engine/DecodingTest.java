@@ -55,7 +55,7 @@ class DecodingTest {
     @MethodSource("shapes")
     void aCriticChangesNothingOfWhatIsDrawn(DecoderShape shape) {
         try (DecoderPolicy policy = Policies.random(shape, 0.3);
-                DecoderPolicy withCritic = Policies.random(shape.withValues(1), 0.3)) {
+                DecoderPolicy withCritic = Policies.random(shape.withValues(1).withValueBias(), 0.3)) {
             assertThat(completions(withCritic, 3, SETTINGS)).isEqualTo(completions(policy, 3, SETTINGS));
         }
     }

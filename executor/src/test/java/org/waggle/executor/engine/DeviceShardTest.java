@@ -56,7 +56,8 @@ class DeviceShardTest {
         assertSame(held.onHeap(), expected);
         for (int number = 1; number <= 3; number++) {
             float[] gradient = values("gradient" + number, LENGTH, 1e-2 * number);
-            AdamW.Update update = new AdamW.Update(number, 3e-3 / number, 1.0 / number);
+            AdamW.Update update =
+                    new AdamW.Update(number, 3e-3 / number, 1.0 / number, START + (number - 1) * (LENGTH - 9L), 0.1);
             expected = OPTIMIZER.update(expected, gradient, update);
             held.update(OPTIMIZER, () -> FloatBuffer.wrap(gradient), update);
         }

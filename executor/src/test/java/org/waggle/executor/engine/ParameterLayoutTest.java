@@ -45,8 +45,10 @@ class ParameterLayoutTest {
     void optionalParametersFollowTheOthersOfTheirLayer() {
         ParameterLayout layout = ParameterLayout.of(Policies.EVERYTHING);
         assertThat(layout.layerStride()).isEqualTo(12);
-        assertThat(layout.optionalPlaces()).containsExactly(6, 7, 8, 9, 10, 11);
-        assertThat(ParameterLayout.of(UNTIED).optionalPlaces()).containsOnly(0);
+        assertThat(OptionalParameter.values()).extracting(layout::indexInLayer).containsExactly(6, 7, 8, 9, 10, 11);
+        assertThat(OptionalParameter.values())
+                .extracting(ParameterLayout.of(UNTIED)::indexInLayer)
+                .containsOnly(0);
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 
 /** What a judge says of texts, and how that changes with its weights. */
 class ValuesTest {
-    private static final DecoderShape JUDGE = Policies.EVERYTHING.asJudge(2);
+    private static final DecoderShape JUDGE = Policies.EVERYTHING.asJudge(2).withValueBias();
     private static final double STEP = 4e-3;
 
     private static TokenBatch batch() {
@@ -76,11 +76,11 @@ class ValuesTest {
         Lora lora = new Lora(2, 4, List.of("v_proj"));
         AdapterLayout layout = AdapterLayout.of(JUDGE, lora);
         ParameterLayout.Parameter head =
-                layout.parameters().get(layout.parameters().size() - 1);
+                layout.parameters().get(layout.parameters().size() - 2);
         assertThat(head.name()).isEqualTo("base_model.model.score.weight");
         float[] weights = Policies.randomValues(JUDGE, 0.4);
         float[] adapter = new float[(int) layout.size()];
-        int own = (int) head.size();
+        int own = (int) (layout.size() - head.offset());
         System.arraycopy(weights, weights.length - own, adapter, adapter.length - own, own);
         float[] without = weights.clone();
         Arrays.fill(without, weights.length - own, weights.length, 5);

@@ -18,7 +18,7 @@ import org.waggle.common.spi.TokenArrays;
 /** Objectives that train values: of a critic, and of several heads. */
 class CriticTest {
     private static final ClippedRatio POLICY = new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0);
-    private static final ActorCritic CRITIC = new ActorCritic(POLICY, 0.5, 0.2, Aggregation.TOKEN_MEAN);
+    private static final ActorCritic CRITIC = new ActorCritic(POLICY, 0.5, 0.2, Aggregation.TOKEN_MEAN, true, 1e-3);
 
     /** Two tokens without an advantage, whose return is 1. */
     private static ItemLoss loss(float first, float second, float old) {
@@ -56,7 +56,7 @@ class CriticTest {
 
     @Test
     void aJudgesObjectiveIsNoPolicys() {
-        assertThatThrownBy(() -> new ActorCritic(new BradleyTerry(), 0.1, 0.2, Aggregation.TOKEN_MEAN))
+        assertThatThrownBy(() -> new ActorCritic(new BradleyTerry(), 0.1, 0.2, Aggregation.TOKEN_MEAN, true, 1e-3))
                 .hasMessage("Invalid policy: an objective with values (must be a policy's alone)");
     }
 

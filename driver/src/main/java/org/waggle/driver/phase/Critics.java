@@ -1,0 +1,78 @@
+package org.waggle.driver.phase;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.waggle.common.arrow.ScoredGroupCodec;
+import org.waggle.common.data.Moments;
+import org.waggle.common.spi.AdvantageEstimator;
+import org.waggle.common.spi.Batch;
+import org.waggle.driver.plan.Step;
+import org.waggle.driver.stage.ScoreStage.Scored;
+import org.waggle.executor.gradient.CriticValues;
+
+/**
+ * Initialises and measures the critics of a phase, one per node.
+ *
+ * @param phase which may have none
+ * @param nodes number of nodes
+ */
+record Critics(Reinforcement phase, int nodes) {
+    /**
+     * Returns the first batch's mean reward for each node whose critic is new, that is, predicts 0 everywhere. AdamW
+     * moves a bias by about its learning rate per update, so it would take thousands of them to get there.
+     */
+    Map<Integer, Float> initialBiases(Step step, Scored scored) {
+        Map<Integer, Float> biases = new TreeMap<>();
+        for (int node = 0;
+                node < nodes && step.inPhase() == 1 && phase.objective().valueBias();
+                node++) {
+            Batch batch = scored.of(node, List.of());
+            Moments values = batch.tokenMoments(CriticValues::of);
+            if (values.count() > 0 && values.mean() == 0 && values.squares() == 0) {
+                biases.put(node, (float) Moments.ofRewards(batch.groups()).mean());
+            }
+        }
+        return biases;
+    }
+
+    /** Returns the groups with the values that new critics predict once they have these biases. */
+    static Scored withBiases(Map<Integer, Float> biases, Scored scored) {
+        if (biases.isEmpty()) {
+            return scored;
+        }
+        var batches = scored.batches()
+                .map(batch -> ScoredGroupCodec.encode(ScoredGroupCodec.decode(batch).stream()
+                        .map(group -> CriticValues.shifted(
+                                group, biases.getOrDefault(group.group().id().node(), 0f)))
+                        .toList()));
+        return new Scored(batches, scored.summaries(), List.of(scored), () -> {});
+    }
+
+    /**
+     * Returns {@code critic/explained_variance}, 1 - Var(return - value) / Var(return) over the tokens of a batch that
+     * the critic has not trained on yet, averaged over nodes. Empty without a critic, or if all returns are equal.
+     */
+    Map<String, Double> metrics(Scored scored) {
+        if (!phase.advantage().usesCritic()) {
+            return Map.of();
+        }
+        OptionalDouble explained = IntStream.range(0, nodes)
+                .mapToDouble(node -> explainedVariance(scored.of(node, List.of()), phase.advantage()))
+                .filter(Double::isFinite)
+                .average();
+        return explained.isPresent() ? Map.of("critic/explained_variance", explained.getAsDouble()) : Map.of();
+    }
+
+    private static double explainedVariance(Batch batch, AdvantageEstimator estimator) {
+        Moments returns = batch.tokenMoments(estimator::returns);
+        // Equal returns still differ by float32 rounding.
+        if (returns.deviation() <= 1e-6 * Math.max(1, Math.abs(returns.mean()))) {
+            return Double.NaN;
+        }
+        Moments errors = batch.tokenMoments(group -> CriticValues.errors(group, estimator.returns(group)));
+        return 1 - errors.squares() / returns.squares();
+    }
+}

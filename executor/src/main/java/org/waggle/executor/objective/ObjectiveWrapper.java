@@ -1,0 +1,44 @@
+package org.waggle.executor.objective;
+
+import org.waggle.common.spi.Objective;
+
+/** An objective that adds a term to another, and needs of the model and the batch whatever that one needs. */
+interface ObjectiveWrapper extends Objective {
+    /** The wrapped objective. */
+    Objective objective();
+
+    @Override
+    default int values() {
+        return objective().values();
+    }
+
+    @Override
+    default boolean valueBias() {
+        return objective().valueBias();
+    }
+
+    @Override
+    default double valueLearningRate() {
+        return objective().valueLearningRate();
+    }
+
+    @Override
+    default boolean trainsWriter() {
+        return objective().trainsWriter();
+    }
+
+    @Override
+    default boolean usesReference() {
+        return objective().usesReference();
+    }
+
+    @Override
+    default boolean comparesPairs() {
+        return objective().comparesPairs();
+    }
+
+    @Override
+    default boolean comparesTypical() {
+        return objective().comparesTypical();
+    }
+}
