@@ -3,6 +3,7 @@ package org.waggle.executor.reward.external;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,16 @@ final class Columns {
         }
         fill(columns, PROMPTS, group, completion -> group.problem().prompt());
         fill(columns, COMPLETIONS, group, Completion::text);
+        return columns;
+    }
+
+    /** Returns the dataset's own columns with their JSON types, each repeated for every completion. */
+    static ObjectNode typed(Group group) {
+        ObjectNode columns = JsonNodeFactory.instance.objectNode();
+        ReservedExtra.json(group.problem(), ReservedExtra.COLUMNS)
+                .properties()
+                .forEach(column ->
+                        columns.putArray(column.getKey()).addAll(Collections.nCopies(group.size(), column.getValue())));
         return columns;
     }
 

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -75,7 +76,10 @@ final class PythonProcess {
     }
 
     void kill() {
+        // Workers of a process pool would outlive it.
+        List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     /** The end of what it wrote to standard error, for messages; empty if it wrote nothing. */

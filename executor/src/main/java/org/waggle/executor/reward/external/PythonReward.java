@@ -1,5 +1,7 @@
 package org.waggle.executor.reward.external;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Set;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -14,7 +16,7 @@ import org.waggle.common.spi.StepContext;
  * A function in a file of Python. It runs in a process of its own, one in each executor, that is started when it is
  * first asked, and again when it has died or was too slow. It is called as TRL calls reward functions: by keywords
  * {@code prompts}, {@code completions}, {@code answer} and the problem's other columns, each a list with an entry for
- * each completion of a group, and returns a list of numbers.
+ * each completion of a group, and returns a list of numbers. It gets only the keywords that its signature takes.
  */
 @Doc(
         "A Python function f(prompts, completions, answer, **columns) over lists that returns a list of numbers, as TRL's.")
@@ -56,9 +58,10 @@ public record PythonReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        String reply = PythonCalls.of(this)
-                .call(Columns.of(group, context.optionalColumns()).toString());
-        return Reply.parse(toString(), reply);
+        ObjectNode request = JsonNodeFactory.instance.objectNode();
+        request.set("text", Columns.of(group, context.optionalColumns()));
+        request.set("typed", Columns.typed(group));
+        return Reply.parse(toString(), PythonCalls.of(this).call(request.toString()));
     }
 
     @Override

@@ -11,11 +11,14 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.Examples;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 class PythonRewardTest {
     private static final Problem PROBLEM = new Problem("1+1", "1+1=", "2", Map.of("level", "easy"));
@@ -75,6 +78,52 @@ class PythonRewardTest {
         assertThat(scores(patient, "2", "3", "naïve \u2028 東京")).containsExactly(1, 0, 0);
     }
 
+    private static PythonReward written(String name, String source) throws IOException {
+        Path own = Files.createTempDirectory(folder, "module").resolve(name);
+        return new PythonReward(Files.writeString(own, source).toString(), "reward", "python3", 60);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pooled.py, spawn", "my-reward.py, spawn", "json.py, fork", "my.reward.py, fork"})
+    void theFileIsAModuleThatDataclassesAndProcessPoolsFind(String name, String start) throws IOException {
+        PythonReward reward = written(name, """
+                from __future__ import annotations
+                import dataclasses, multiprocessing, sys
+
+                @dataclasses.dataclass
+                class Settings:
+                    bonus: float = 0.5
+
+                def one(text):
+                    return len(text) + Settings().bonus
+
+                def reward(completions):
+                    assert sys.stdin.read() == ""
+                    with multiprocessing.get_context("%s").Pool(1) as pool:
+                        return pool.map(one, completions)
+                """.formatted(start));
+
+        assertThat(scores(reward, "a", "abc")).containsExactly(1.5, 3.5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+            def reward(completions, **c): return [c["nums"] == [[3, 4]] and c["target"] == [12] and c["note"] == [None]]
+            def reward(answer, level, **c): return [answer == ["12"] and level == ["3"] and "source-columns" not in c]
+            def reward(prompts, completions, answer, level): return [1]
+            async def reward(completions, *, target): return [target == [12]]
+            import functools; f = lambda prompts, completions, answer, level: [1]; reward = functools.wraps(f)(lambda **c: f(**c))
+            """)
+    void namedColumnsStayTextAndOthersArriveTypedIfTheSignatureTakesThem(String source) throws IOException {
+        String row = "{\"nums\": [3, 4], \"target\": 12, \"answer\": 12, \"level\": 3, \"note\": null}";
+        Problem problem = new Problem("p", "Make 12.", "12", Map.of("level", "3", ReservedExtra.COLUMNS, row));
+
+        assertThat(written("typed.py", source)
+                        .score(Examples.group(problem, "3*4"), Examples.CONTEXT)
+                        .values())
+                .containsExactly(1);
+    }
+
     @Test
     void aColumnThatOtherProblemsHaveIsNone() {
         PythonReward reward = new PythonReward(file.toString(), "kinds", "python3", 30);
@@ -97,7 +146,7 @@ class PythonRewardTest {
                         + " (rewards.py line 11)");
         assertThatThrownBy(() -> scores(new PythonReward(file.toString(), "missing", "python3", 30), "x"))
                 .isInstanceOf(RunException.class)
-                .hasMessageContaining("AttributeError: module 'waggle_reward' has no attribute 'missing'");
+                .hasMessageContaining("AttributeError: module 'rewards' has no attribute 'missing'");
     }
 
     @Test
