@@ -25,7 +25,9 @@ final class Boxes {
             return Optional.empty();
         }
         int close = closing(text, box.end() - 1);
-        return close >= 0 && ENDING.matches(text.substring(close + 1))
+        return close >= 0
+                        && ENDING.matches(text.substring(close + 1))
+                        && !Exclusions.excludesBox(text, box.start(), close + 1)
                 ? Optional.of(text.substring(box.end(), close))
                 : Optional.empty();
     }
@@ -45,7 +47,15 @@ final class Boxes {
                         box.start(), end, () -> Optional.of(Suffix.applied(Latex.read(inside), text, end))));
             }
         }
-        return Parts.last(text, boxes);
+        List<Candidate> meant = boxes.stream()
+                .filter(each -> !Exclusions.excludesBox(text, each.start(), each.end()))
+                .toList();
+        return Parts.last(text, meant);
+    }
+
+    /** Whether a box begins at a character offset. */
+    static boolean beginsAt(String text, int offset) {
+        return text.startsWith("\\boxed{", offset) || text.startsWith("\\fbox{", offset);
     }
 
     /** Where the brace that is opened at a place is closed; -1 if it isn't, or too far away. */

@@ -53,7 +53,10 @@ final class Latex {
     /** All numbers of a sentence, if they are one or joined: of others, nobody knows which is meant. */
     private static Optional<MathExpression> only(String text) {
         List<Candidate> numbers = PlainNumbers.in(text);
-        return Parts.last(text, numbers).filter(value -> numbers.size() == 1 || value instanceof Items);
+        List<Candidate> meant = numbers.stream()
+                .filter(number -> !Exclusions.excludes(text, number))
+                .toList();
+        return Parts.last(text, meant).filter(value -> numbers.size() == 1 || value instanceof Items);
     }
 
     /** True for {@code 5 apples} and {@code $5}. */

@@ -62,13 +62,16 @@ final class Parts {
     private Optional<MathExpression> answer(List<Candidate> candidates, Comparator<Candidate> order) {
         List<Candidate> parts = new ArrayList<>();
         List<MathExpression> values = new ArrayList<>();
+        boolean isListed = false;
         for (Candidate next : (Iterable<Candidate>) candidates.stream().sorted(order)::iterator) {
             Candidate before = parts.isEmpty() ? next : parts.get(parts.size() - 1);
             boolean isOverlapping = next.start() < before.end() && before.start() < next.end();
             if (!parts.isEmpty() && isOverlapping) {
                 continue;
             }
-            if (!parts.isEmpty() && !isJoined(before, next)) {
+            if (!parts.isEmpty() && isJoined(before, next)) {
+                isListed = true;
+            } else if (!parts.isEmpty() && !Hedges.join(text, before, next)) {
                 break;
             }
             next.value().get().ifPresent(value -> {
@@ -76,7 +79,10 @@ final class Parts {
                 values.add(value);
             });
         }
-        if (values.size() <= 1) {
+        // Repeating an answer is no hedge.
+        boolean isRepeated =
+                !isListed && values.stream().skip(1).allMatch(value -> Comparison.agree(values.get(0), value));
+        if (values.size() <= 1 || isRepeated) {
             return values.stream().findFirst();
         }
         return Optional.of(together(parts, values));

@@ -8,9 +8,6 @@ import java.util.List;
 
 /** What a text says beside its answer: {@code 18, not 20}, {@code 36 eggs (3 dozen)}, {@code 5/6 ≈ 0.83}. */
 final class Remarks {
-    /** A number that is named because it isn't meant. */
-    private static final Pattern DENIED = Pattern.compile(
-            "(?i)(?:^|[^A-Za-z])(?:not|isn't|isn’t|instead of|rather than)(?: (?:just|only|exactly|equal to|the))?[\\s:*_\"'(]*$");
 
     private static final Pattern PARENTHESIS = Pattern.compile("\\s\\(([^()\\n]{1,200})\\)");
 
@@ -45,7 +42,7 @@ final class Remarks {
                 remark++;
             }
             boolean isInside = remark < remarks.size() && remarks.get(remark)[0] <= candidate.start();
-            if (!isInside && !isDenied(text, candidate) && !isRounded(text, candidate)) {
+            if (!isInside && !Exclusions.excludes(text, candidate) && !isRounded(text, candidate)) {
                 left.add(candidate);
             }
         }
@@ -86,10 +83,6 @@ final class Remarks {
             }
         }
         return remarks;
-    }
-
-    private static boolean isDenied(String text, Candidate candidate) {
-        return DENIED.matcher(before(text, candidate)).find();
     }
 
     private static boolean isRounded(String text, Candidate candidate) {
