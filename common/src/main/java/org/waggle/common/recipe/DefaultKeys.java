@@ -3,6 +3,7 @@ package org.waggle.common.recipe;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -38,12 +39,15 @@ final class DefaultKeys {
         return undecided;
     }
 
-    /** Fills in a value of a type, in place where that can be. */
+    /**
+     * Fills in a value of a type, in place if possible.
+     *
+     * @throws org.waggle.common.failure.RunException if it has the wrong shape: {@link Choices} relies on the tree
+     *     before it is read
+     */
     YamlNode filled(Type type, YamlNode node, String path) {
         if (type instanceof ParameterizedType generic) {
-            Type[] of = generic.getActualTypeArguments();
-            each(of[of.length - 1], node, path);
-            return node;
+            return collection(generic, node, path);
         }
         Class<?> wanted = (Class<?>) type;
         if (wanted.isInterface()) {
@@ -51,18 +55,33 @@ final class DefaultKeys {
         }
         if (wanted.isRecord() && node instanceof YamlNode.Mapping record) {
             keys(wanted, record, path);
+            return node;
         }
+        return validated(type, node, path);
+    }
+
+    /** A value with nothing to fill in must be readable as it is. */
+    private YamlNode validated(Type type, YamlNode node, String path) {
+        new RecordReader(schema).present(type, node, path);
         return node;
     }
 
-    private void each(Type of, YamlNode node, String path) {
-        if (node instanceof YamlNode.Items list) {
+    private YamlNode collection(ParameterizedType type, YamlNode node, String path) {
+        Type[] arguments = type.getActualTypeArguments();
+        boolean isList = type.getRawType() == List.class;
+        if (isList && node instanceof YamlNode.Items list) {
             for (int i = 0; i < list.items().size(); i++) {
-                list.items().set(i, filled(of, list.items().get(i), "%s[%d]".formatted(path, i)));
+                list.items().set(i, filled(arguments[0], list.items().get(i), "%s[%d]".formatted(path, i)));
             }
-        } else if (node instanceof YamlNode.Mapping map) {
-            map.values().replaceAll((name, value) -> filled(of, value, RecordReader.below(path, name)));
+            return node;
         }
+        if (!isList && node instanceof YamlNode.Mapping map) {
+            map.values()
+                    .forEach((name, value) -> RecordReader.requireName(name, value, RecordReader.below(path, name)));
+            map.values().replaceAll((name, value) -> filled(arguments[1], value, RecordReader.below(path, name)));
+            return node;
+        }
+        return validated(type, node, path);
     }
 
     private void keys(Class<?> record, YamlNode.Mapping mapping, String path) {
@@ -70,6 +89,9 @@ final class DefaultKeys {
             YamlNode said = mapping.values().get(key.name());
             Type type = key.component().getGenericType();
             String place = RecordReader.below(path, key.name());
+            if (said != null && said.missing()) {
+                throw RecordReader.missing(place, said, key.doc());
+            }
             if (key.choice().isPresent() && (said == null || isAuto(said))) {
                 undecided.add(new Undecided(key.choice().get(), type, mapping, key.name(), place));
                 continue;
@@ -92,14 +114,15 @@ final class DefaultKeys {
         Optional<YamlNode.Mapping> meant =
                 node instanceof YamlNode.Mapping mapping ? Optional.of(typed(axis, mapping)) : alone(axis, node);
         if (meant.isEmpty()) {
-            return node;
+            return validated(axis, node, path);
         }
         YamlNode.Mapping mapping = withMethod(axis, meant.get());
         Class<?> component =
                 type(mapping).flatMap(name -> schema.component(axis, name)).orElse(null);
-        if (component != null) {
-            keys(component, mapping, path);
+        if (component == null) {
+            return validated(axis, mapping, path);
         }
+        keys(component, mapping, path);
         return mapping;
     }
 

@@ -65,15 +65,21 @@ final class RecordReader {
         SortedMap<String, Object> map = new TreeMap<>();
         mapping(node, path, "must be a map of names").values().forEach((name, value) -> {
             String below = below(path, name);
-            if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
-                throw failure("Invalid name: %s (must be letters, digits, '_', '-')".formatted(name), value, below);
-            }
+            requireName(name, value, below);
             map.put(name, present(of, value, below));
         });
         return map;
     }
 
-    private Object present(Type type, YamlNode node, String path) {
+    /** Validates a key of a map of names. */
+    static void requireName(String name, YamlNode value, String path) {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
+            throw failure("Invalid name: %s (must be letters, digits, '_', '-')".formatted(name), value, path);
+        }
+    }
+
+    /** As {@link #read}, but refuses an empty value. */
+    Object present(Type type, YamlNode node, String path) {
         if (node.missing()) {
             throw missing(path, node, "must not be empty");
         }
@@ -195,7 +201,8 @@ final class RecordReader {
         return failure("Invalid %s: %s (%s)".formatted(lastKey(path), shown, rule), node, path);
     }
 
-    private static RunException missing(String path, YamlNode near, String meaning) {
+    /** {@code Missing value: path, place (meaning)}. */
+    static RunException missing(String path, YamlNode near, String meaning) {
         String what = "Missing value: %s, %s".formatted(path, near.place());
         return new RunException(FailureKind.INPUT, meaning.isEmpty() ? what : "%s (%s)".formatted(what, meaning));
     }
