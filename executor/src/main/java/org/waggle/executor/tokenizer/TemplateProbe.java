@@ -50,7 +50,10 @@ final class TemplateProbe {
         }
     }
 
-    /** Describes what the template omits of the tool definitions and of the last message's reasoning. */
+    /**
+     * Describes what the template omits of the tool definitions, the text beside calls, and the last message's
+     * reasoning.
+     */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
         if (ToolCalls.function(probe.chat.path(ToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
@@ -60,6 +63,12 @@ final class TemplateProbe {
                 && !last.path(REASONING).asText().isBlank()) {
             String marker = probe.marker("the completion's reasoning (move it into the content to train on it)");
             last.put(REASONING, marker).put("thinking", marker).put("reasoning", marker);
+        }
+        for (JsonNode message : probe.messages) {
+            if (message.has(ToolCalls.CALLS) && !message.path(CONTENT).asText().isBlank()) {
+                ((ObjectNode) message)
+                        .put(CONTENT, probe.marker("the text beside a tool call (prompts.tool-format keeps it)"));
+            }
         }
         return probe.omitted(render);
     }

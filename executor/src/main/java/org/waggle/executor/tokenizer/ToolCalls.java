@@ -62,6 +62,10 @@ final class ToolCalls {
         if (message.hasNonNull(LEGACY_CALL) && !message.hasNonNull(CALLS)) {
             message.putArray(CALLS).addObject().put("type", FUNCTION).set(FUNCTION, message.remove(LEGACY_CALL));
         }
+        // OpenAI's calls have null content, which many templates cannot concatenate.
+        if (message.hasNonNull(CALLS) && !message.hasNonNull("content")) {
+            message.put("content", "");
+        }
         if (message.path("role").asText().equals(FUNCTION)) {
             message.put("role", "tool");
         }
