@@ -106,6 +106,10 @@ class ArchitectureTest {
     @Test
     void packagesAreFreeOfCycles() {
         slices().matching("org.waggle.(*.*)..").should().beFreeOfCycles().check(PRODUCTION);
+        slices().matching("org.waggle.driver.dataset.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(PRODUCTION);
     }
 
     @Test

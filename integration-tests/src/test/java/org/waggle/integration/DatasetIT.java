@@ -185,7 +185,8 @@ class DatasetIT {
 
         assertRefused(check(csv), "Cannot read data " + folder + "/data: there is no such file or folder");
         data("sums.txt", "1+1=\n");
-        assertRefused(check(csv), "Cannot read data " + folder + "/data: no file in it ends in .csv (see format)");
+        assertRefused(
+                check(csv), "Cannot read data " + folder + "/data: no file in it ends in .csv or .tsv (see format)");
         data("sums.csv", "question,a\n1+1=,2\n");
         assertRefused(check(csv), "it has no column 'q' (it has: question, a)");
         data("sums.csv", "q,a\n1+1=,2\n1+2=,3,4\n");

@@ -27,6 +27,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.task.Addition;
@@ -122,7 +123,11 @@ class DecontaminationIT {
         assertThat(trained(task)).containsExactly("How many? Three.");
         assertThat(told)
                 .containsExactly(
-                        "data: 7 rows: 1 to train on, 2 held out, 1 dropped as held out elsewhere, 3 dropped as contaminated");
+                        "data: 7 rows: 1 to train on, 2 held out, 1 dropped as held out elsewhere, 3 dropped as contaminated",
+                        "  train files: train.txt",
+                        "  held-out files: test.txt",
+                        "  format: language modeling",
+                        "  columns: text (prompt)");
         assertThat(Files.readString(folder.resolve("data-0/manifest.json"))).contains("\"CONTAMINATED\" : 3");
     }
 
@@ -154,7 +159,7 @@ class DecontaminationIT {
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String benchmark = file("benchmark.csv", Stream.of("id,question", "1," + words(0, 9)));
         String trained = file("train.txt", Stream.of("Hello! " + measured, words(0, 9) + " yes", "clean"));
-        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), sums);
+        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE);
 
         Task task =
                 opened(dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, benchmark)), needs);
@@ -193,7 +198,7 @@ class DecontaminationIT {
         Task sums = new Addition(10, 99, 150, "Please tell me the sum of {a} and {b} now.", 20, 0);
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String trained = file("train.txt", Stream.of("Hello! " + measured, "clean"));
-        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums));
+        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE);
 
         Task task = opened(new Asked(dataset(trained, new HeldOut.Share(0), HALF)), needs);
 

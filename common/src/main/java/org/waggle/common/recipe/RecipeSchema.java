@@ -223,7 +223,7 @@ final class RecipeSchema {
         /** What it is unless said, as documentation has it. */
         String unlessSaid() {
             Default otherwise = component.getAnnotation(Default.class);
-            return otherwise == null
+            return otherwise == null || choice().isPresent()
                     ? choice().map(choice -> "auto: " + choice.meaning()).orElse("")
                     : "`%s`".formatted(otherwise.value());
         }

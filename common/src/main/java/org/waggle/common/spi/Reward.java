@@ -3,6 +3,7 @@ package org.waggle.common.spi;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 
 /**
@@ -29,6 +30,13 @@ public interface Reward extends Component {
     default Set<String> neededColumns(Set<String> columns) {
         return columns;
     }
+
+    /**
+     * Validates a problem of a dataset while its rows are read, before the run starts.
+     *
+     * @throws org.waggle.common.failure.RunException if no completion of it could be scored
+     */
+    default void validate(Problem problem) {}
 
     /**
      * This reward with the models found that it names. A recipe's models lie in the run's folder once they are trained;

@@ -1,13 +1,16 @@
 package org.waggle.driver.dataset;
 
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.SerializableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.incremental.Arrivals;
@@ -70,10 +73,16 @@ public final class Datasets {
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder));
         if (!manifest.counts().containsKey(Fate.TRAIN)) {
             throw RunException.input(
-                    "Cannot train on data %s: no problem is left of its rows (%s)",
-                    settings.path(), DataCounts.of(manifest));
+                    "Cannot train on data %s: no problem is left of its rows (%s)%s",
+                    settings.path(),
+                    DataCounts.of(manifest),
+                    manifest.summary().stream()
+                            .filter(line -> line.startsWith(SnapshotManifest.LENGTH_LIMITS))
+                            .map("; "::concat)
+                            .collect(Collectors.joining()));
         }
         told.accept("data: " + DataCounts.of(manifest));
+        manifest.summary().forEach(line -> told.accept("  " + line));
         return DerivedTask.withSource(
                 task,
                 new SnapshotTask(
@@ -81,7 +90,30 @@ public final class Datasets {
                         new SerializableConfiguration(spark.hadoopConfiguration()),
                         folder.toString(),
                         manifest.parts(),
-                        manifest.absent().keySet()));
+                        manifest.absent().keySet(),
+                        manifest.sourceColumns()));
+    }
+
+    /**
+     * Returns an opened recipe with the rows that a phase trains on: SFT skips completions that are labelled as bad.
+     */
+    public static Recipe forPhase(Recipe recipe, PhaseRecipe phase) {
+        if (!phase.signals().contains(TrainingSignal.DEMONSTRATIONS)) {
+            return recipe;
+        }
+        Recipe filtered = recipe.with(forPhase(recipe.task(), phase));
+        for (String node : recipe.nodes().keySet()) {
+            filtered = filtered.with(node, forPhase(recipe.node(node).task(), phase));
+        }
+        return filtered;
+    }
+
+    /** Returns an opened task with the rows that a phase trains on. */
+    public static Task forPhase(Task task, PhaseRecipe phase) {
+        return phase.signals().contains(TrainingSignal.DEMONSTRATIONS)
+                        && DerivedTask.source(task) instanceof SnapshotTask rows
+                ? DerivedTask.withSource(task, rows.withoutNegatives())
+                : task;
     }
 
     private static SnapshotManifest written(Snapshot snapshot, Path folder) {

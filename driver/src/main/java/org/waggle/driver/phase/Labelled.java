@@ -6,7 +6,10 @@ import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.LabelledReply;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
@@ -16,6 +19,7 @@ import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
 import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Training of a judge on replies that are labelled right or wrong. */
 @Doc("Training of a judge on replies that the task says to be right or wrong, whole or step by step.")
@@ -76,5 +80,16 @@ public record Labelled(
                             .formatted(name));
         }
         return found;
+    }
+
+    @Override
+    public void validate(Task rows, Problem problem) {
+        LabelledReply reply = rows.labelledReply(problem, new Seed(0));
+        int listed = ReservedExtra.json(problem, ReservedExtra.STEPS).size();
+        int count = listed > 0 ? listed : new Steps(separator).count(reply.text());
+        if (reply.labels().length != count && (listed > 0 || reply.labels().length > 1)) {
+            throw RunException.input(
+                    "Invalid labels: %d for %d steps (must be one for each step)", reply.labels().length, count);
+        }
     }
 }

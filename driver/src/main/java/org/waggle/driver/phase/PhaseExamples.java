@@ -14,6 +14,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.Datasets;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -42,7 +43,7 @@ public record PhaseExamples(Phase phase, ModelSpec model, Guarded<Task> task, Se
         return Optional.of(new PhaseExamples(
                 Phase.of(phase),
                 model,
-                Guarded.of(task, recipe.engine().componentTimeoutSeconds()),
+                Guarded.of(Datasets.forPhase(task, phase), recipe.engine().componentTimeoutSeconds()),
                 new Seed(recipe.node(model.name()).seed())));
     }
 

@@ -50,12 +50,12 @@ public record PhaseTasks(
                 ? context
                 : context.with(judges.apply(context.recipe().with(phase.rewards())));
         if (!phase.hasOwnTask()) {
-            return judged;
+            return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
         Task task = opened(phase);
         PhaseExamples.of(context.recipe(), phase, context.specs().get(0), task)
                 .ifPresent(examples -> examples.lines().forEach(told));
-        return judged.with(task);
+        return judged.with(Datasets.forPhase(task, phase));
     }
 
     private Task opened(PhaseRecipe phase) {

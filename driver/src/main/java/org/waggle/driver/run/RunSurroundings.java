@@ -5,8 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
@@ -15,6 +17,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.Surroundings;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataLook;
 import org.waggle.driver.dataset.source.TableLook;
 import org.waggle.driver.replay.RecordedSamples;
@@ -78,7 +81,32 @@ public final class RunSurroundings implements Surroundings {
 
     @Override
     public Map<String, String> columns(String path, String format) {
-        return new DataLook(storage, path).columns(DataFormat.valueOf(format.toUpperCase(Locale.ROOT)));
+        // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
+        return dataFormat(format)
+                .map(known ->
+                        columns.computeIfAbsent(known + " " + path, key -> new DataLook(storage, path).columns(known)))
+                .orElse(Map.of());
+    }
+
+    @Override
+    public boolean hasHeldOutSplit(String path, String format) {
+        try {
+            return dataFormat(format)
+                    .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
+                    .isPresent();
+        } catch (RunException e) {
+            // A recipe that names its format and columns can be read without its data; reading them reports this.
+            if (e.kind() == FailureKind.INPUT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<DataFormat> dataFormat(String name) {
+        return Stream.of(DataFormat.values())
+                .filter(format -> format.name().equalsIgnoreCase(name))
+                .findFirst();
     }
 
     @Override

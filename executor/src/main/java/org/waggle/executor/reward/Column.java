@@ -20,6 +20,15 @@ public record Column(@Doc("Name of the column.") String name) implements Complet
 
     @Override
     public double score(Problem problem, Completion completion) {
+        return value(problem);
+    }
+
+    @Override
+    public void validate(Problem problem) {
+        value(problem);
+    }
+
+    private double value(Problem problem) {
         String said = name.equals("answer") ? problem.answer() : problem.extra().getOrDefault(name, "");
         try {
             double value = Double.parseDouble(said);

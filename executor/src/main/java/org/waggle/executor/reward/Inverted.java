@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -51,5 +52,10 @@ public record Inverted(@Doc("The other reward.") Reward reward) implements Rewar
         Scores said = reward.score(group, context);
         double[] inverted = Arrays.stream(said.values()).map(score -> 1 - score).toArray();
         return new Scores(inverted, new double[inverted.length][0], said.remarks());
+    }
+
+    @Override
+    public void validate(Problem problem) {
+        reward.validate(problem);
     }
 }

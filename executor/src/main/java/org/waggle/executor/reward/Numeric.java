@@ -61,11 +61,20 @@ public record Numeric(
     }
 
     @Override
-    public double score(Problem problem, Completion completion) {
-        BigDecimal answer = parse(problem.answer())
+    public void validate(Problem problem) {
+        answer(problem);
+    }
+
+    private static BigDecimal answer(Problem problem) {
+        return parse(problem.answer())
                 .orElseThrow(() -> RunException.input(
                         "Invalid answer: '%s' of problem %s (must be a decimal number: the reward numeric compares numbers)",
                         problem.answer(), problem.id()));
+    }
+
+    @Override
+    public double score(Problem problem, Completion completion) {
+        BigDecimal answer = answer(problem);
         Optional<BigDecimal> guess = parse(reading == Reading.WHOLE ? completion.text() : last(completion.text()));
         return guess.map(number -> score(number.subtract(answer).abs().doubleValue(), Math.abs(answer.doubleValue())))
                 .orElse(0.0);

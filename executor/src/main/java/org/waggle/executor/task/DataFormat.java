@@ -9,8 +9,10 @@ public enum DataFormat {
     JSONL,
     /** Columns in Parquet. */
     PARQUET,
-    /** Comma-separated values below a line of column names. */
+    /** Comma- or tab-separated values below a line of column names. */
     CSV,
+    /** Arrow IPC, as save_to_disk of Hugging Face datasets writes it. */
+    ARROW,
     /** One text a line, as column {@code text}. */
     TEXT;
 
@@ -21,7 +23,8 @@ public enum DataFormat {
         return switch (this) {
             case JSONL -> List.of(".jsonl", ".ndjson", ".json");
             case PARQUET -> List.of(".parquet");
-            case CSV -> List.of(".csv");
+            case CSV -> List.of(".csv", ".tsv");
+            case ARROW -> List.of(".arrow");
             case TEXT -> List.of(".txt", ".text");
         };
     }

@@ -24,7 +24,7 @@ public record Dataset(
 
         @Default("{}") @Doc(RowTask.EXTRACT) Map<String, String> extract,
 
-        @Default("0.05") @Doc("Which problems are never trained on.")
+        @Auto(Choice.HELD_OUT) @Default("0.05") @Doc("Which problems are never trained on.")
         HeldOut heldOut,
 
         @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,

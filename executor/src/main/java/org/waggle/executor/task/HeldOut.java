@@ -23,7 +23,9 @@ public sealed interface HeldOut extends Component {
     @Doc(
             "All problems of further files, with the same format and columns; training problems that are among them are dropped.")
     record Files(
-            @Shorthand @Doc("A file, a folder or a pattern such as data/test-*.parquet; local or any Hadoop URI.")
+            @Shorthand
+            @Doc(
+                    "A file, a folder or a pattern such as data/test-*.parquet; local or any Hadoop URI. Of a folder with a train split, its validation split, else its test split.")
             String path)
             implements HeldOut {
         /** Checks that a path is there. */

@@ -4,13 +4,34 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.waggle.common.failure.Check;
 
 /** Labels as tables have them: a truth or a number, or a list of them as JSON. */
 public final class Labels {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private static final Set<String> POSITIVE = Set.of("true", "yes", "good", "correct", "desirable");
+    private static final Set<String> NEGATIVE = Set.of("false", "no", "bad", "incorrect", "undesirable");
+
     private Labels() {}
+
+    /** Whether a text is one of the words that stand for 0 or 1, such as false or good. */
+    public static boolean isWord(String text) {
+        String word = text.strip().toLowerCase(Locale.ROOT);
+        return POSITIVE.contains(word) || NEGATIVE.contains(word);
+    }
+
+    /** Whether a label, or any label of a list, is below 0.5; false for text that is no label, such as a category. */
+    public static boolean isNegative(String text) {
+        return Stream.of(text.toLowerCase(Locale.ROOT).split("[\\[\\],\"]"))
+                .anyMatch(label -> value(label.strip()) < 0.5);
+    }
+
+    private static double value(String label) {
+        return POSITIVE.contains(label) ? 1 : NEGATIVE.contains(label) ? 0 : number(label);
+    }
 
     /**
      * The labels of a completion or of its steps.
@@ -42,11 +63,7 @@ public final class Labels {
     }
 
     private static double label(String said, String text) {
-        double value = switch (said) {
-            case "true" -> 1;
-            case "false" -> 0;
-            default -> number(said);
-        };
+        double value = value(said);
         Check.that(value >= 0 && value <= 1, "label", text, "must be true, false or numbers in [0, 1]");
         return value;
     }

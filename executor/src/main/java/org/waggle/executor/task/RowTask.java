@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
@@ -51,9 +52,30 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with how likely the better of two replies is the better one, in [0, 1]; certain without. */
     String PROBABILITY = "chosen_probability";
 
-    /** What {@link #columns} says, for the reference of recipes. */
+    /** Column with the system message. */
+    String SYSTEM = "system";
+
+    /** Column with a passage that precedes the prompt. */
+    String CONTEXT = "prompt_context";
+
+    /** Column with text that follows the prompt, such as Alpaca's input. */
+    String INPUT = "prompt_input";
+
+    /** Column with earlier turns: messages, or pairs of a user's and the assistant's text. */
+    String HISTORY = "prompt_history";
+
+    /** Column with all choices of a multiple-choice question. */
+    String CHOICES = "prompt_choices";
+
+    /** Prefix of the roles of columns with one choice each, such as {@code prompt_choice_a}. */
+    String CHOICE = "prompt_choice_";
+
+    /** Column with an object of variables for the chat template. */
+    String TEMPLATE_VARIABLES = "chat_template_kwargs";
+
+    /** Documentation of {@link #columns}. */
     String COLUMNS =
-            "What is in which column: prompt (text) or messages (a conversation), and as needed tools, answer, completion, label (whether the completion is right, or a list for its steps), chosen and rejected, with chosen_probability where labels are in doubt; any other name goes to the rewards. answer: reward_model.ground_truth is a value inside a column. A pair needs no column for the question that both replies begin with.";
+            "The column of each role: prompt (text) or messages (a conversation), and as needed system, tools, answer, completion, label (whether the completion is right, or a list for its steps), chosen and rejected, with chosen_probability for soft labels. prompt_context, prompt_input, prompt_choices, prompt_history, chat and chat_template_kwargs add to the prompt (see data.md); any other name goes to the rewards. answer: reward_model.ground_truth is a value inside a column. A pair needs no prompt column if both completions start with the prompt.";
 
     /** What {@link #extract} says. */
     String EXTRACT =
@@ -106,10 +128,15 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                 columns.keySet(),
                 "must have one of prompt and messages");
         Check.that(
-                !columns.containsKey(TOOLS) || columns.containsKey(MESSAGES),
+                !columns.containsKey(TOOLS) || columns.containsKey(MESSAGES) || columns.containsKey(CHOSEN),
                 "columns",
                 columns.keySet(),
                 "tools go with messages");
+        Check.that(
+                columns.containsKey(PROMPT) || columns.keySet().stream().noneMatch(RowTask::extendsText),
+                "columns",
+                columns.keySet(),
+                "prompt_context, prompt_input and prompt_choices go with prompt");
         Check.that(
                 columns.containsKey(CHOSEN) == columns.containsKey(REJECTED),
                 "columns",
@@ -119,6 +146,30 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
             checkExtract(columns, entry.getKey(), entry.getValue());
         }
         Check.that(maxTokens >= 1, "max-tokens", maxTokens, "must be >= 1");
+    }
+
+    /** Whether a role is an optional part of the prompt. */
+    static boolean isPromptPart(String role) {
+        return extendsText(role)
+                || Set.of(SYSTEM, TOOLS, HISTORY, CHAT, TEMPLATE_VARIABLES).contains(role);
+    }
+
+    /** Whether rewards receive the value of a role under the role's name. */
+    static boolean reachesRewards(String role) {
+        return !extendsText(role)
+                && !Set.of(PROMPT, MESSAGES, TOOLS, HISTORY, TEMPLATE_VARIABLES).contains(role);
+    }
+
+    private static boolean extendsText(String role) {
+        return Set.of(CONTEXT, INPUT, CHOICES).contains(role) || role.startsWith(CHOICE);
+    }
+
+    /** Whether the rows are plain documents: the prompt is the column {@code text}, and nothing completes it. */
+    static boolean isPlainText(Map<String, String> columns) {
+        return columns.getOrDefault(PROMPT, "").strip().equalsIgnoreCase("text")
+                && columns.keySet().stream()
+                        .noneMatch(role -> isPromptPart(role)
+                                || Set.of(COMPLETION, ANSWER, CHOSEN, LABEL).contains(role));
     }
 
     private static boolean hasSharedBeginnings(Map<String, String> columns) {
@@ -177,7 +228,8 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     default boolean hasDemonstrations() {
         return columns().containsKey(COMPLETION)
                 || columns().containsKey(MESSAGES)
-                || columns().containsKey(ANSWER);
+                || columns().containsKey(ANSWER)
+                || isPlainText(columns());
     }
 
     @Override

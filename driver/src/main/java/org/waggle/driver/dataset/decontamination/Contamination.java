@@ -46,7 +46,8 @@ public record Contamination(Decontamination.NGrams settings) {
     public Dataset<Row> marked(Dataset<Row> rows, Dataset<Row> heldOut) {
         Dataset<Row> named = rows.withColumn(RowGrams.PROBLEM, xxhash64(col(Examined.QUESTION), col(Examined.CONTENT)));
         Dataset<Row> leaked = leaked(named, telling(heldOut)).withColumn(LEAKED, lit(true));
-        Column isLeaked = col(Examined.FATE).equalTo(Fate.TRAIN.name()).and(col(LEAKED));
+        Column isLeaked =
+                col(Examined.FATE).isin(Fate.TRAIN.name(), Fate.NEGATIVE.name()).and(col(LEAKED));
         return named.join(leaked, new String[] {RowGrams.PROBLEM}, "left")
                 .withColumn(
                         Examined.FATE,
@@ -67,7 +68,7 @@ public record Contamination(Decontamination.NGrams settings) {
     /** Which problems cover too much of a question. */
     private Dataset<Row> leaked(Dataset<Row> rows, Dataset<Row> telling) {
         Dataset<Row> lengths = telling.groupBy(RowGrams.ASKED).agg(tokens().as(LENGTH));
-        return rows.where(col(Examined.FATE).equalTo(Fate.TRAIN.name()))
+        return rows.where(col(Examined.FATE).isin(Fate.TRAIN.name(), Fate.NEGATIVE.name()))
                 .flatMap(new RowGrams.OfProblem(grams()), Encoders.row(RowGrams.OfProblem.SCHEMA))
                 .join(telling, RowGrams.GRAM)
                 .groupBy(RowGrams.PROBLEM, RowGrams.ASKED)

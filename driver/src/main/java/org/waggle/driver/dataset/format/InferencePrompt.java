@@ -49,7 +49,7 @@ public record InferencePrompt(String text, Chat chat) {
         } else {
             messages.addAll(Messages.of(row, column));
         }
-        if (Messages.isAssistants(messages.get(messages.size() - 1))) {
+        if (Messages.is(messages.get(messages.size() - 1), Messages.ASSISTANT)) {
             messages.remove(messages.size() - 1);
         }
         if (isSet(row.path(SYSTEM))

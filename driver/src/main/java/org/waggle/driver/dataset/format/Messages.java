@@ -1,121 +1,131 @@
 package org.waggle.driver.dataset.format;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Chat;
-import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
 
-/** Reads conversations out of rows, or says what is wrong with them. */
+/** Reads and compares chat messages. */
 public final class Messages {
     static final String ROLE = "role";
     static final String CONTENT = "content";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
+    static final String SYSTEM = "system";
+    static final String USER = "user";
+    static final String ASSISTANT = "assistant";
 
     private Messages() {}
 
-    /** A copy of the conversation in a column, with at least one message. */
+    static ObjectNode message(String role, String content) {
+        return JsonNodeFactory.instance.objectNode().put(ROLE, role).put(CONTENT, content);
+    }
+
+    /** Returns a copy of the conversation in a column: at least one message, each with a role. */
     public static ArrayNode of(JsonNode row, String column) throws BadRow {
         ArrayNode messages = list(Values.present(row, column), column);
         if (messages.isEmpty()) {
             throw new BadRow("column '%s' is empty", column);
         }
-        for (JsonNode message : messages) {
-            if (!message.path(ROLE).isTextual()) {
-                throw new BadRow(
-                        "column '%s' has a message without role (it has: %s)",
-                        column, String.join(", ", Values.names(message)));
-            }
+        for (int i = 0; i < messages.size(); i++) {
+            messages.set(i, converted(messages.get(i), column));
         }
         return messages;
     }
 
-    /** A copy of a list, also one that is written as JSON into a column of text. */
+    /** Converts a message of any known format to role and content; may modify its argument. */
+    static ObjectNode converted(JsonNode value, String column) throws BadRow {
+        if (!(value instanceof ObjectNode object)) {
+            throw new BadRow(
+                    "column '%s' has an item that is %s (must be a message with role and content)",
+                    column, Values.kind(value));
+        }
+        ObjectNode message = ShareGpt.converted(object, column);
+        if (!message.path(ROLE).isTextual()) {
+            throw new BadRow(
+                    "column '%s' has a message without role (it has: %s)",
+                    column, String.join(", ", Values.names(message)));
+        }
+        OpenAiChat.convert(message, column);
+        return message;
+    }
+
+    /** Returns a copy of a list. The list, or each of its items, may be JSON text. */
     static ArrayNode list(JsonNode value, String column) throws BadRow {
-        JsonNode list = value.isTextual() ? parsed(value.textValue()) : value;
+        JsonNode list = Values.parsed(value);
         if (list instanceof ArrayNode array) {
-            return array.deepCopy();
+            return array.arrayNode()
+                    .addAll(array.deepCopy().valueStream().map(Values::parsed).toList());
         }
         throw new BadRow("column '%s' is %s (must be a list)", column, Values.kind(list));
     }
 
-    private static JsonNode parsed(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            return JSON.getNodeFactory().textNode(text);
-        }
+    /** Whether a value is a list of messages, also as JSON text. */
+    static boolean isConversation(JsonNode value) {
+        JsonNode first = Values.parsed(value).path(0);
+        return (first.has(ROLE) && first.has(CONTENT)) || (first.has("from") && first.has("value"));
     }
 
-    /** A reply: a text, or the last message of a conversation; nothing where there is none. */
-    static Optional<String> reply(JsonNode row, String column) throws BadRow {
-        Optional<JsonNode> value = Values.optional(row, column);
-        if (value.isEmpty()) {
-            return Optional.empty();
-        }
-        if (value.get().isTextual()) {
-            return value.map(JsonNode::textValue).filter(text -> !text.isBlank());
-        }
-        ArrayNode messages = of(row, column);
-        return Optional.of(said(messages.get(messages.size() - 1), column));
-    }
-
-    /** The text of a message that a conversation ends with. */
-    static String said(JsonNode message, String column) throws BadRow {
-        JsonNode content = message.path(CONTENT);
-        if (!content.isTextual() || content.textValue().isBlank()) {
-            throw new BadRow(
-                    "column '%s' ends with a message whose content is %s (must be text)",
-                    column, content.isTextual() ? "empty" : Values.kind(content));
-        }
-        return content.textValue();
-    }
-
-    /** How many messages of a conversation follow the question of its problem; 1 if it doesn't repeat the question. */
-    public static int afterQuestion(ArrayNode messages, Problem problem) throws BadRow {
-        if (!problem.chat().isEmpty()) {
-            JsonNode asked = parsed(problem.chat().json()).path("messages");
-            for (int i = 0; i < asked.size(); i++) {
-                if (!asked.get(i).equals(messages.path(i))) {
-                    return 1;
-                }
-            }
-            return messages.size() - asked.size();
-        }
-        for (int i = messages.size() - 2; i >= 0; i--) {
-            if (messages.get(i)
-                    .path(CONTENT)
-                    .asText()
-                    .strip()
-                    .equals(problem.prompt().strip())) {
-                return messages.size() - 1 - i;
-            }
-        }
-        return 1;
-    }
-
-    /** What people and rewards read of a conversation: the last thing that the user said. */
+    /** Returns the last user message, which stands for the conversation where a single text is needed. */
     static String question(ArrayNode messages) throws BadRow {
-        for (int i = messages.size() - 1; i >= 0; i--) {
-            if (messages.get(i).path(ROLE).asText().equals("user")) {
-                return Values.any(messages.get(i), CONTENT);
-            }
+        int last = lastIndexOf(messages.valueStream().toList(), USER);
+        if (last < 0) {
+            throw new BadRow("the conversation has no message of the user");
         }
-        throw new BadRow("the conversation has no message of the user");
+        return Values.any(messages.get(last), CONTENT);
     }
 
-    /** The texts of a conversation; none of what isn't text. */
+    /** Returns the texts of a conversation's messages. */
     public static List<String> contents(Chat chat) {
-        return chat.isEmpty() ? List.of() : parsed(chat.json()).path("messages").findValuesAsText(CONTENT);
+        return messages(chat).findValuesAsText(CONTENT);
     }
 
-    static boolean isAssistants(JsonNode message) {
-        return message.path(ROLE).asText().equals("assistant");
+    /** Whether a conversation has an assistant turn. */
+    public static boolean hasAssistantTurn(Chat chat) {
+        return messages(chat).valueStream().anyMatch(message -> is(message, ASSISTANT));
+    }
+
+    private static JsonNode messages(Chat chat) {
+        return Values.parsed(JsonNodeFactory.instance.textNode(chat.json())).path(RowTask.MESSAGES);
+    }
+
+    static boolean is(JsonNode message, String role) {
+        return message.path(ROLE).asText().equals(role);
+    }
+
+    /** Returns the index of the last message with a role, or -1. */
+    static int lastIndexOf(List<JsonNode> messages, String role) {
+        return IntStream.range(0, messages.size())
+                .filter(i -> is(messages.get(i), role))
+                .max()
+                .orElse(-1);
+    }
+
+    /** Returns the stripped content of the last message. */
+    static String lastText(List<JsonNode> messages) {
+        return messages.get(messages.size() - 1).path(CONTENT).asText("").strip();
+    }
+
+    static boolean endsWith(List<JsonNode> messages, List<JsonNode> end) {
+        int offset = messages.size() - end.size();
+        return offset >= 0
+                && IntStream.range(0, end.size()).allMatch(i -> areEqual(messages.get(offset + i), end.get(i)));
+    }
+
+    /** Compares two messages, ignoring the nulls that Arrow fills in for missing keys. */
+    static boolean areEqual(JsonNode one, JsonNode other) {
+        return fields(one).equals(fields(other));
+    }
+
+    private static Map<String, JsonNode> fields(JsonNode message) {
+        return message.properties().stream()
+                .filter(field -> !field.getValue().isNull())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

@@ -3,32 +3,65 @@ package org.waggle.driver.dataset.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.waggle.executor.task.Dataset;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** What the last message of a conversation says beside its text, such as its thinking or the tools that it calls. */
+/** Keeps what a completion has beside its text: reasoning, tool calls, a weight, or several turns. */
 final class WholeReply {
-    private static final Set<String> TEXT = Set.of("role", "content");
-    private static final Set<String> SAID = Set.of("reasoning_content", "thinking", "reasoning", "tool_calls");
+    private static final String WEIGHT = "weight";
+    private static final Set<String> TEXT = Set.of(Messages.ROLE, Messages.CONTENT);
+    private static final Set<String> OUTPUTS =
+            Set.of("reasoning_content", "thinking", "reasoning", "tool_calls", "function_call");
+    private static final Map<String, String> KEYS = Map.of(
+            RowTask.COMPLETION,
+            ReservedExtra.REPLY,
+            RowTask.CHOSEN,
+            ReservedExtra.CHOSEN,
+            RowTask.REJECTED,
+            ReservedExtra.REJECTED);
 
     private WholeReply() {}
 
-    /** Keeps a message that says more than its text, so that training sees all of it; a text that it lacks is empty. */
-    static void keep(JsonNode message, Map<String, String> extra) {
-        ObjectNode reply = JsonNodeFactory.instance.objectNode();
-        message.properties().stream()
-                .filter(field ->
-                        TEXT.contains(field.getKey()) || (SAID.contains(field.getKey()) && isSaid(field.getValue())))
-                .forEach(field -> reply.set(field.getKey(), field.getValue()));
-        if (reply.properties().stream().anyMatch(field -> SAID.contains(field.getKey()))) {
-            extra.putIfAbsent(Dataset.COMPLETION, "");
-            extra.put(Prompts.REPLY, reply.toString());
-        }
+    static boolean hasMoreThanText(JsonNode message) {
+        return OUTPUTS.stream().anyMatch(key -> !Values.isEmpty(message.path(key)));
     }
 
-    private static boolean isSaid(JsonNode value) {
-        return value.isContainerNode() ? !value.isEmpty() : !value.asText().isEmpty() && !value.isNull();
+    static boolean isEmpty(List<JsonNode> messages) {
+        return Messages.lastText(messages).isEmpty() && !hasMoreThanText(messages.get(messages.size() - 1));
+    }
+
+    /** Returns the text of the last message, which may be empty only beside reasoning or tool calls. */
+    static String text(List<JsonNode> messages, String column) throws BadRow {
+        JsonNode content = messages.get(messages.size() - 1).path(Messages.CONTENT);
+        if (isEmpty(messages) || !(content.isTextual() || Values.isEmpty(content))) {
+            throw new BadRow(
+                    "column '%s' ends with a message whose content is %s (must be text)",
+                    column, content.isTextual() ? "empty" : Values.kind(content));
+        }
+        return Values.isEmpty(content) ? "" : content.asText();
+    }
+
+    /** Stores the messages of a completion if its text alone would lose something. */
+    static void keep(String role, List<JsonNode> messages, Map<String, String> extra) {
+        JsonNode first = messages.get(0);
+        if (messages.size() > 1) {
+            extra.put(
+                    KEYS.get(role),
+                    JsonNodeFactory.instance.arrayNode().addAll(messages).toString());
+        } else if (hasMoreThanText(first) || first.hasNonNull(WEIGHT)) {
+            ObjectNode kept = JsonNodeFactory.instance.objectNode();
+            first.properties().stream()
+                    .filter(field -> TEXT.contains(field.getKey())
+                            || ((OUTPUTS.contains(field.getKey())
+                                            || field.getKey().equals(WEIGHT))
+                                    && !Values.isEmpty(field.getValue())))
+                    .forEach(field -> kept.set(field.getKey(), field.getValue()));
+            extra.put(KEYS.get(role), kept.toString());
+        }
     }
 }

@@ -1,7 +1,7 @@
 package org.waggle.driver.dataset.schema;
 
 /** A row that makes no problem, and why. */
-public final class BadRow extends Exception {
+public class BadRow extends Exception {
     private static final long serialVersionUID = 1;
 
     private final String reason;

@@ -1,12 +1,23 @@
 package org.waggle.driver.dataset.schema;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Takes values out of rows, or says what is wrong with them. */
 public final class Values {
+    /** pandas writes a list into a CSV cell with single quotes. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .build();
+
     private Values() {}
 
     /** A value that is there and isn't null. */
@@ -67,5 +78,29 @@ public final class Values {
             case NULL -> "null";
             default -> "nothing";
         };
+    }
+
+    /** Whether a value is missing, null, blank text or an empty list or object. */
+    public static boolean isEmpty(JsonNode value) {
+        return value.isContainerNode()
+                ? value.isEmpty()
+                : value.isNull() || value.asText().isBlank();
+    }
+
+    /** Returns the list or object that a text holds as JSON; any other value unchanged. */
+    public static JsonNode parsed(JsonNode value) {
+        String text = value.asText().stripLeading();
+        if (!text.startsWith("[") && !text.startsWith("{")) {
+            return value;
+        }
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            return value;
+        }
+    }
+
+    static boolean startsLikeList(JsonNode value) {
+        return value.asText().stripLeading().startsWith("[");
     }
 }

@@ -100,7 +100,11 @@ final class BucketFiles implements AutoCloseable {
     }
 
     private Path path(Fate split, int bucket) {
-        String name = split.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return new Path(folder, "%s-%05d.parquet".formatted(name, bucket));
+        return new Path(folder, "%s%05d.parquet".formatted(prefix(split), bucket));
+    }
+
+    /** Returns what the names of a split's files start with. */
+    static String prefix(Fate split) {
+        return split.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-";
     }
 }

@@ -30,7 +30,7 @@ public final class DataCounts {
         List<String> parts = new ArrayList<>();
         for (Fate fate : Fate.values()) {
             long count = counts.getOrDefault(fate, 0L);
-            if (count > 0 || fate.isKept()) {
+            if (count > 0 || fate == Fate.TRAIN || fate == Fate.HELD_OUT) {
                 parts.add("%,d %s".formatted(count, fate.text()));
             }
         }

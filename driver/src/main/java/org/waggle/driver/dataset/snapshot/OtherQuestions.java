@@ -2,6 +2,7 @@ package org.waggle.driver.dataset.snapshot;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
@@ -51,13 +52,20 @@ record OtherQuestions(Snapshot snapshot) {
         RowTask settings = new org.waggle.executor.task.Dataset(
                 path,
                 format,
-                look.columns(format),
+                questionOnly(look.columns(format)),
                 Map.of(),
                 new HeldOut.Share(0),
                 Integer.MAX_VALUE,
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, Needs.NONE);
-        return questions.examined(new Origin.Files(new DataFiles(snapshot.storage(), format).of(path)), true, 1);
+        return questions.examined(new Origin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
+    }
+
+    /** A training row that quotes a question leaks it, with or without the benchmark's passage and choices. */
+    private static Map<String, String> questionOnly(Map<String, String> columns) {
+        Map<String, String> kept = new TreeMap<>(columns);
+        kept.keySet().removeIf(role -> RowTask.isPromptPart(role) && !role.equals(RowTask.INPUT));
+        return kept;
     }
 }

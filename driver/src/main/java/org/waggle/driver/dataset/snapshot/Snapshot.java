@@ -24,6 +24,8 @@ import org.waggle.driver.dataset.decontamination.Contamination;
 import org.waggle.driver.dataset.incremental.Arrivals;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
+import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.Origin;
 import org.waggle.driver.dataset.source.Origins;
 import org.waggle.driver.dataset.source.ReadFailure;
@@ -34,8 +36,10 @@ import org.waggle.driver.dataset.validation.Examiner;
 import org.waggle.driver.dataset.validation.Fate;
 import org.waggle.driver.dataset.validation.MisspeltColumns;
 import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.ObservedSchema;
 import org.waggle.driver.spark.Message;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
@@ -48,10 +52,16 @@ import org.waggle.executor.task.RowTask;
  * @param settings what the recipe says
  * @param model whose tokens are counted; null: none are, and no problem is too long
  * @param needs what the recipe can't do without
+ * @param observed collects the columns of the rows
  */
 public record Snapshot(
-        JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs) {
+        JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs, ObservedSchema observed) {
     private static final long BUCKET_BYTES = 128L << 20;
+
+    /** A snapshot of which no row has been read. */
+    public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs) {
+        this(spark, settings, model, needs, ObservedSchema.on(spark));
+    }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder) {
@@ -66,9 +76,12 @@ public record Snapshot(
         List<String> empty = manifest.absent().entrySet().stream()
                 .filter(column -> column.getValue() == problems)
                 .map(Map.Entry::getKey)
+                .filter(role -> observed.merged()
+                        .sample(settings.columns().getOrDefault(role, role))
+                        .isMissingNode())
                 .toList();
         if (!empty.isEmpty()) {
-            new MisspeltColumns(Source.open(session(), settings, origin), settings).refuse(empty);
+            new MisspeltColumns(Source.open(session(), settings, origin, Source.Selection.ALL), settings).refuse(empty);
         }
         return manifest;
     }
@@ -91,10 +104,15 @@ public record Snapshot(
     }
 
     private SnapshotManifest write(Storage storage, Path folder, Origin trained, List<String> before) {
+        if (settings instanceof Dataset files && !needs.consumers().phases().isEmpty()) {
+            new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
+        }
         Optional<Origin> heldOut = origins().heldOut(settings);
         List<Origin> all = Stream.concat(Stream.of(trained), heldOut.stream()).toList();
         storage.makeFolder(folder);
-        SnapshotManifest manifest = manifest(told(trained, heldOut, before, buckets(all), folder), all);
+        List<String> fileSummary =
+                settings instanceof Dataset files ? FileSummary.lines(storage, files, trained, heldOut) : List.of();
+        SnapshotManifest manifest = manifest(told(trained, heldOut, before, buckets(all), folder), all, fileSummary);
         manifest.write(storage, folder);
         return manifest;
     }
@@ -136,7 +154,12 @@ public record Snapshot(
     }
 
     org.apache.spark.sql.Dataset<Row> examined(Origin origin, boolean heldOut, int buckets) {
-        Source source = Source.open(session(), settings, origin);
+        Source source = Source.open(
+                session(),
+                settings,
+                origin,
+                needs.consumers().takeSourceColumns() ? Source.Selection.ALL : Source.Selection.WITH_ROLE);
+        observed.declare(source.declared());
         Examiner examiner = new Examiner(
                 settings,
                 source.decoder(),
@@ -144,7 +167,8 @@ public record Snapshot(
                 hadoop(),
                 needs,
                 heldOut,
-                buckets);
+                buckets,
+                observed);
         return source.rows().mapPartitions(examiner, Encoders.row(Examined.SCHEMA));
     }
 
@@ -157,7 +181,7 @@ public record Snapshot(
                 .collectAsList();
     }
 
-    private SnapshotManifest manifest(List<Row> told, List<Origin> sources) {
+    private SnapshotManifest manifest(List<Row> told, List<Origin> sources, List<String> fileSummary) {
         SortedMap<Fate, Long> counts = new TreeMap<>();
         List<Part> parts = new ArrayList<>();
         SortedMap<String, Long> absent = new TreeMap<>();
@@ -170,11 +194,12 @@ public record Snapshot(
             long rows = row.getAs(BucketFiles.ROWS);
             counts.merge(fate, rows, Long::sum);
             if (fate.isKept()) {
-                Split split = fate == Fate.TRAIN ? Split.TRAIN : Split.HELD_OUT;
+                Split split = fate == Fate.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
                 parts.add(new Part(row.getAs(BucketFiles.FILE), split, rows, row.getAs(BucketFiles.BYTES)));
             }
         }
         parts.sort(Comparator.comparing(Part::file));
+        ColumnSummary columns = new ColumnSummary(settings, needs, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
                 // Which older runs have without this key.
@@ -183,7 +208,26 @@ public record Snapshot(
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
                 dropped(told),
-                absent);
+                absent,
+                Stream.of(fileSummary, columns.lines(), lengthLimits(counts))
+                        .flatMap(List::stream)
+                        .toList(),
+                columns.sourceColumns());
+    }
+
+    private List<String> lengthLimits(Map<Fate, Long> counts) {
+        if (model == null || !counts.containsKey(Fate.TOO_LONG)) {
+            return List.of();
+        }
+        int sampled = Math.max(
+                needs.consumers().train().sampledTokens(),
+                needs.consumers().heldOut().sampledTokens());
+        return List.of(SnapshotManifest.LENGTH_LIMITS
+                + "task.max-tokens %d; the model's context length %d%s"
+                        .formatted(
+                                settings.maxTokens(),
+                                model.shape().maxPositions(),
+                                sampled == 0 ? "" : ", less max-tokens %d for sampling".formatted(sampled)));
     }
 
     private List<Dropped> dropped(List<Row> told) {

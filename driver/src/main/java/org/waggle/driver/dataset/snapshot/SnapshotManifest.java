@@ -28,6 +28,8 @@ import org.waggle.driver.dataset.validation.Fate;
  * @param sources the files that were read
  * @param dropped why rows make no problem, the commonest reason first
  * @param absent how many of the problems have no value in a column, by its name in the recipe
+ * @param summary lines that describe the files, the format and the columns
+ * @param sourceColumns the columns that rewards receive under their own names
  */
 public record SnapshotManifest(
         int version,
@@ -36,8 +38,13 @@ public record SnapshotManifest(
         List<Part> parts,
         List<SourceFile> sources,
         List<Dropped> dropped,
-        SortedMap<String, Long> absent) {
+        SortedMap<String, Long> absent,
+        List<String> summary,
+        SourceColumns sourceColumns) {
     static final int VERSION = 1;
+
+    /** Starts the line of the summary that explains why rows are too long. */
+    public static final String LENGTH_LIMITS = "length limits: ";
 
     private static final String NAME = "manifest.json";
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -53,8 +60,6 @@ public record SnapshotManifest(
      * @param bytes its length
      */
     record Part(String file, Split split, long rows, long bytes) implements Serializable {}
-
-    
 
     /**
      * Rows that make no problem.
@@ -98,6 +103,10 @@ public record SnapshotManifest(
             if (json instanceof ObjectNode older && !older.has("dropped")) {
                 older.putArray("dropped");
                 older.putObject("absent");
+            }
+            if (json instanceof ObjectNode older && !older.has("summary")) {
+                older.putArray("summary");
+                older.set("source_columns", JSON.valueToTree(SourceColumns.NONE));
             }
             SnapshotManifest manifest = JSON.treeToValue(json, SnapshotManifest.class);
             manifest.parts.forEach(part -> verify(storage, folder, part));

@@ -13,6 +13,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
+import org.waggle.driver.dataset.validation.Fate;
 import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
 
@@ -24,13 +25,27 @@ import org.waggle.executor.task.RowTask;
  * @param folder the snapshot
  * @param parts its files
  * @param absent names of the columns that some of its problems have no value in
+ * @param sourceColumns the columns that rewards receive under their own names
  */
 public record SnapshotTask(
-        RowTask settings, SerializableConfiguration hadoop, String folder, List<Part> parts, Set<String> absent)
+        RowTask settings,
+        SerializableConfiguration hadoop,
+        String folder,
+        List<Part> parts,
+        Set<String> absent,
+        SourceColumns sourceColumns)
         implements Task {
     /** Copies the set. */
     public SnapshotTask {
         absent = Set.copyOf(absent);
+    }
+
+    /** Returns this task without the problems whose completion is labelled as bad. */
+    public SnapshotTask withoutNegatives() {
+        List<Part> rest = parts.stream()
+                .filter(part -> !part.file().startsWith(BucketFiles.prefix(Fate.NEGATIVE)))
+                .toList();
+        return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns);
     }
 
     @Override
@@ -43,7 +58,7 @@ public record SnapshotTask(
         long left = split == Split.TRAIN ? new Epochs(size(split), seed.at("dataset")).place(index) : index;
         for (Part part : of(split)) {
             if (left < part.rows()) {
-                return read(part, left);
+                return sourceColumns.completed(read(part, left));
             }
             left -= part.rows();
         }
@@ -63,7 +78,7 @@ public record SnapshotTask(
     @Override
     public Set<String> optionalColumns() {
         Set<String> columns = new TreeSet<>(settings.columns().keySet());
-        columns.removeAll(Set.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS));
+        columns.removeIf(role -> !RowTask.reachesRewards(role));
         // An answer may be an empty text, which isn't the same as none.
         if (!absent.contains(RowTask.ANSWER)) {
             columns.remove(RowTask.ANSWER);

@@ -60,7 +60,7 @@ record ColumnDecoder(List<Column> columns) implements RowDecoder {
         };
     }
 
-    private static JsonNode number(String text) {
+    static JsonNode number(String text) {
         if (!FINITE.matcher(text).matches()) {
             return JSON.getNodeFactory().textNode(text);
         }

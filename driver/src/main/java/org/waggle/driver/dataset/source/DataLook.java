@@ -1,180 +1,146 @@
 package org.waggle.driver.dataset.source;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.util.HadoopInputFile;
+import org.apache.parquet.schema.GroupType;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.Type;
 import org.apache.spark.util.SerializableConfiguration;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
-import org.waggle.executor.task.RowTask;
 
 /**
- * What a dataset's files say of themselves, for a recipe that names no more than their path.
+ * Infers the file type and the column roles of a dataset, without Spark.
  *
- * @param storage where they lie
- * @param path as the recipe has it
+ * @param path the task's path
  */
 public record DataLook(Storage storage, String path) {
-    /** What is in a column by its name, in small letters; the first that is there counts. */
-    private static final Map<String, List<String>> NAMES = Map.of(
-            RowTask.MESSAGES, List.of("messages", "conversations", "conversation"),
-            RowTask.PROMPT, List.of("prompt", "question", "problem", "instruction", "text"),
-            RowTask.TOOLS, List.of("tools"),
-            RowTask.ANSWER, List.of("answer", "ground_truth", "target", "solution"),
-            RowTask.COMPLETION, List.of("completion", "response", "output"),
-            RowTask.CHOSEN, List.of("chosen"),
-            RowTask.REJECTED, List.of("rejected"));
+    private static final long PART_BYTES = 64L << 20;
 
     /**
-     * How the files are written, by the endings of their names.
+     * Returns the file type.
      *
-     * @throws RunException if there is none, or their names don't tell
+     * @throws RunException if there are no files, or their names have no known ending
      */
     public DataFormat format() {
-        for (DataFormat format : DataFormat.values()) {
-            if (new DataFiles(storage, format).areThere(path)) {
-                return format;
-            }
-        }
-        throw RunException.input(
-                "Cannot tell how data %s are written: no name ends in %s (say task.format: jsonl, parquet, csv or text)",
-                path,
-                String.join(
-                        ", ",
-                        Arrays.stream(DataFormat.values())
-                                .flatMap(format -> format.endings().stream())
-                                .toList()));
+        return FileTypes.of(storage, path);
     }
 
     /**
-     * What is in which column, by the names in the first record: role to column.
+     * Returns the column of each role. Reads every row of the training files; of Parquet only the footers.
      *
-     * @throws RunException if no column can be the question
+     * @throws RunException if the columns match no dataset format
      */
     public SortedMap<String, String> columns(DataFormat format) {
-        return columns(first(format), path);
-    }
-
-    /**
-     * What is in which column of records like this one.
-     *
-     * @param first has the names, lists as lists and groups as objects
-     */
-    static SortedMap<String, String> columns(ObjectNode first, String path) {
-        SortedMap<String, String> columns = new TreeMap<>();
-        NAMES.forEach((role, names) -> column(first, names).ifPresent(column -> columns.put(role, column)));
-        String question = columns.get(RowTask.PROMPT);
-        if (question != null && first.get(question).isArray()) {
-            // A chat under the name of a prompt, as TRL and verl have it.
-            columns.remove(RowTask.PROMPT);
-            columns.put(RowTask.MESSAGES, question);
-        }
-        if (columns.containsKey(RowTask.MESSAGES)) {
-            columns.remove(RowTask.PROMPT);
+        List<FileStatus> files = new DataFiles(storage, format).of(path);
+        Schema schema = new Schema();
+        if (format == DataFormat.TEXT) {
+            schema.add(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, LineDecoder.TEXT));
         } else {
-            columns.remove(RowTask.TOOLS);
+            files.stream()
+                    .flatMap(file ->
+                            FilePart.cut(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
+                    .toList()
+                    .parallelStream()
+                    .map(part -> samples(format, part))
+                    .forEachOrdered(schema::add);
         }
-        if (first.path("reward_model").has("ground_truth")) {
-            columns.put(RowTask.ANSWER, "reward_model.ground_truth");
-        }
-        // Alpaca's questions go on in another column.
-        boolean isAmbiguous = "instruction".equals(question) && first.has("input");
-        boolean isPair = columns.containsKey(RowTask.CHOSEN) && columns.containsKey(RowTask.REJECTED);
-        if (isAmbiguous
-                || (!columns.containsKey(RowTask.PROMPT) && !columns.containsKey(RowTask.MESSAGES) && !isPair)) {
+        if (schema.names().isEmpty()) {
             throw RunException.input(
-                    "Cannot tell which column of data %s is the question: it has %s (say task.columns, such as {prompt: question, answer: answer}; in a table the names stand in the first line)",
-                    path, String.join(", ", names(first)));
+                    "Cannot infer the columns of data %s: %s",
+                    path,
+                    format == DataFormat.CSV
+                            ? "no record follows a first line with their names (delete what is above the names)"
+                            : "it has no row with named columns");
         }
-        return columns;
+        return DatasetFormats.roles(schema, path);
     }
 
-    private static Optional<String> column(ObjectNode first, List<String> names) {
-        return names.stream()
-                .flatMap(name -> names(first).stream()
-                        .filter(column ->
-                                column.strip().toLowerCase(Locale.ROOT).equals(name)))
-                .findFirst();
-    }
-
-    private static List<String> names(ObjectNode record) {
-        return record.properties().stream().map(Map.Entry::getKey).toList();
-    }
-
-    private ObjectNode first(DataFormat format) {
-        for (FileStatus file : new DataFiles(storage, format).of(path)) {
-            try {
-                Optional<ObjectNode> first = format == DataFormat.PARQUET ? schema(file) : record(format, file);
-                if (first.isPresent()) {
-                    return first.get();
-                }
-            } catch (IOException e) {
-                throw new RunException(
-                        FailureKind.INPUT,
-                        "Cannot read data %s: %s".formatted(Storage.shown(file.getPath()), e.getMessage()),
-                        e);
-            }
-        }
-        throw RunException.input(
-                "Cannot tell the columns of data %s: no record follows a first line with their names (delete what is above the names)",
-                path);
-    }
-
-    /** The columns of a Parquet file, lists as lists and groups as objects. */
-    private Optional<ObjectNode> schema(FileStatus file) throws IOException {
-        try (ParquetFileReader reader =
-                ParquetFileReader.open(HadoopInputFile.fromStatus(file, storage.configuration()))) {
-            return Optional.of(object(reader.getFileMetaData().getSchema().getFields()));
+    private JsonNode samples(DataFormat format, FilePart part) {
+        try {
+            return format == DataFormat.PARQUET ? footer(part.path()) : scan(format, part);
+        } catch (IOException e) {
+            throw new RunException(
+                    FailureKind.INPUT,
+                    "Cannot read data %s: %s".formatted(Storage.shown(part.path()), e.getMessage()),
+                    e);
         }
     }
 
-    private static ObjectNode object(List<Type> fields) {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (Type field : fields) {
-            boolean isList = !field.isPrimitive()
-                    && field.getLogicalTypeAnnotation() != null
-                    && field.getLogicalTypeAnnotation().toString().equals("LIST");
-            if (isList || field.isRepetition(Type.Repetition.REPEATED)) {
-                object.putArray(field.getName());
-            } else if (field.isPrimitive()) {
-                object.put(field.getName(), "");
-            } else {
-                object.set(field.getName(), object(field.asGroupType().getFields()));
-            }
-        }
-        return object;
-    }
-
-    private Optional<ObjectNode> record(DataFormat format, FileStatus file) throws IOException {
+    private JsonNode scan(DataFormat format, FilePart part) throws IOException {
         FileRecords records =
                 new FileRecords(format, Set.of(), new SerializableConfiguration(storage.configuration()), List.of());
-        FilePart whole = new FilePart(file.getPath().toUri().toString(), 0, file.getLen(), file.getLen());
-        try (DataRecord.Reader reader = records.open(storage, whole)) {
-            DataRecord record = reader == null ? null : reader.next();
-            while (reader != null && record != null) {
-                if (format == DataFormat.TEXT) {
-                    return Optional.of(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, ""));
+        Schema schema = new Schema();
+        String firstError = "";
+        try (DataRecord.Reader reader = records.open(storage, part)) {
+            for (DataRecord record = reader == null ? null : reader.next();
+                    reader != null && record != null;
+                    record = reader.next()) {
+                try {
+                    schema.add(LineDecoder.JSON.readTree(record.text()));
+                } catch (JsonProcessingException e) {
+                    // Among readable rows, task.invalid decides about this one when the snapshot is written.
+                    firstError = firstError.isEmpty()
+                            ? "line %d cannot be read as JSON (%s)".formatted(record.line(), LineDecoder.said(e))
+                            : firstError;
                 }
-                if (record.text().length > 0 && LineDecoder.JSON.readTree(record.text()) instanceof ObjectNode object) {
-                    return Optional.of(object);
-                }
-                record = reader.next();
             }
         }
-        return Optional.empty();
+        if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
+            throw new IOException(firstError);
+        }
+        return schema.samples();
+    }
+
+    private JsonNode footer(Path file) throws IOException {
+        try (ParquetFileReader reader =
+                ParquetFileReader.open(HadoopInputFile.fromPath(file, storage.configuration(file)))) {
+            return element(reader.getFileMetaData().getSchema());
+        } catch (RuntimeException e) {
+            // Parquet reports a wrong magic number as a plain RuntimeException.
+            try (DataText text = DataText.open(new PackedFile(storage, file))) {
+                ForeignFile.refusePlaceholder(file, text.head());
+            }
+            throw new IOException("it is not a Parquet file, or it is truncated", e);
+        }
+    }
+
+    private static JsonNode sample(Type type) {
+        return type.isRepetition(Type.Repetition.REPEATED)
+                ? JsonNodeFactory.instance.arrayNode().add(element(type))
+                : element(type);
+    }
+
+    private static JsonNode element(Type type) {
+        if (type.isPrimitive()) {
+            return type.asPrimitiveType().getPrimitiveTypeName().javaType.isPrimitive()
+                    ? TableLook.ANY_SCALAR
+                    : TableLook.ANY_TEXT;
+        }
+        GroupType group = type.asGroupType();
+        if (LogicalTypeAnnotation.listType().equals(group.getLogicalTypeAnnotation())) {
+            JsonNode item = element(group.getType(0));
+            // The standard encoding wraps each item in a group with a single field.
+            return JsonNodeFactory.instance
+                    .arrayNode()
+                    .add(item.size() == 1 ? item.elements().next() : item);
+        }
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        group.getFields().forEach(field -> object.set(field.getName(), sample(field)));
+        return object;
     }
 }

@@ -46,7 +46,7 @@ record FilePart(String file, long start, long length, long fileLength) implement
         return tasks;
     }
 
-    private static List<FilePart> cut(FileStatus file, long most) {
+    static List<FilePart> cut(FileStatus file, long most) {
         String uri = file.getPath().toUri().toString();
         List<FilePart> parts = new ArrayList<>();
         for (long start = 0; start < file.getLen(); start += most) {

@@ -2,7 +2,6 @@ package org.waggle.driver.dataset.source;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.Reader;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +27,7 @@ import org.waggle.executor.task.DataFormat;
 /**
  * Reads files of text, however people have saved them: packed, in UTF-16, with other separators, or as one JSON list.
  *
- * @param format JSONL, CSV or TEXT
+ * @param format any but PARQUET
  * @param wanted names of columns
  * @param hadoop Hadoop's settings
  * @param tasks the parts that each task reads
@@ -53,6 +52,9 @@ record FileRecords(DataFormat format, Set<String> wanted, SerializableConfigurat
     /** The records that begin in a part; null if another part has them all. */
     DataRecord.@Nullable Reader open(Storage storage, FilePart part) throws IOException {
         PackedFile file = new PackedFile(storage, part.path());
+        if (format == DataFormat.ARROW) {
+            return part.isFirst() ? ArrowRecords.open(file) : null;
+        }
         DataText text = DataText.open(file);
         boolean isRead = false;
         try {

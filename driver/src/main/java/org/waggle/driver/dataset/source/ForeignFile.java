@@ -12,7 +12,8 @@ final class ForeignFile {
 
     private static final Map<String, String> BEGINNINGS = Map.of(
             "PK\u0003\u0004", "it is a ZIP archive or a workbook (unpack it, or save it as text)",
-            "PAR1", "it is Parquet (see format)",
+            "PAR1", "it is Parquet (see format)");
+    private static final Map<String, String> PLACEHOLDERS = Map.of(
             "version https://git-lfs.github.com/spec/", "it is only Git LFS's pointer to the data (run git lfs pull)",
             "<!DOCTYPE html", "it is a web page (download the file itself)",
             "<!doctype html", "it is a web page (download the file itself)");
@@ -26,11 +27,8 @@ final class ForeignFile {
      * has damaged rows.
      */
     static void refuse(Path file, String head) {
-        BEGINNINGS.forEach((beginning, what) -> {
-            if (head.startsWith(beginning)) {
-                throw RunException.input("Cannot read data %s: %s", Storage.shown(file), what);
-            }
-        });
+        refuse(file, head, BEGINNINGS);
+        refusePlaceholder(file, head);
         int first = head.indexOf(DataText.UNDECODABLE);
         if (first >= 0 && head.chars().allMatch(letter -> letter <= 0x7F || letter == DataText.UNDECODABLE)) {
             long line = 1
@@ -39,6 +37,19 @@ final class ForeignFile {
                     "Cannot read data %s: line %d is not UTF-8, at '%s' (save the file as UTF-8)",
                     Storage.shown(file), line, around(head, first));
         }
+    }
+
+    /** Refuses what a failed download leaves in place of a file of any type. */
+    static void refusePlaceholder(Path file, String head) {
+        refuse(file, head, PLACEHOLDERS);
+    }
+
+    private static void refuse(Path file, String head, Map<String, String> reasons) {
+        reasons.forEach((beginning, reason) -> {
+            if (head.startsWith(beginning)) {
+                throw RunException.input("Cannot read data %s: %s", Storage.shown(file), reason);
+            }
+        });
     }
 
     private static String around(String head, int place) {

@@ -36,7 +36,8 @@ public record Origins(SparkSession spark, Storage storage) {
     /** Rows that are only measured on; nothing if those are a share of all. */
     public Optional<Origin> heldOut(RowTask task) {
         if (task.heldOut() instanceof HeldOut.Files other && task instanceof Dataset files) {
-            return Optional.of(files(other.path(), files.format()));
+            return Optional.of(
+                    new Origin.Files(new DataFiles(storage, files.format()).heldOut(other.path(), files.path())));
         }
         return task.heldOut() instanceof HeldOut.Rows other
                 ? Optional.of(query(Table.shown(other.name()), other.query()))

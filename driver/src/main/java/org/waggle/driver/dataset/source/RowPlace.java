@@ -15,6 +15,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
 
 /**
  * Says where a row stands, for messages: what a task reads of the middle of a file nobody has counted, so it is looked
@@ -54,6 +55,9 @@ public final class RowPlace {
         }
         Path path = new Path(URI.create(file));
         Long number = row.getAs(Source.ROW);
+        if (DataFormat.ARROW.fits(path.getName())) {
+            return "%s row %d".formatted(Storage.shown(path), number);
+        }
         if (row.schema().getFieldIndex(Source.LINE).isDefined()) {
             return "%s line %d"
                     .formatted(Storage.shown(path), number == null ? lineNumber(path, row.getAs(Source.LINE)) : number);

@@ -9,10 +9,13 @@ import static org.apache.spark.sql.functions.when;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.DataFrameReader;
 import org.apache.spark.sql.Encoders;
@@ -43,8 +46,17 @@ import org.waggle.executor.task.RowTask;
  *
  * @param rows what was read, with {@link #FILE} and {@link #ROW}; lines in {@link #LINE}
  * @param decoder takes the columns out of a row
+ * @param declared all column names of Parquet files or a table, decoded or not; empty for other files
  */
-public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder) {
+public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder, List<String> declared) {
+    /** Which columns of Parquet files and tables are decoded. */
+    public enum Selection {
+        /** Those that have a role. */
+        WITH_ROLE,
+        /** All of them. */
+        ALL
+    }
+
     /** The bytes of a line, or a row as JSON. */
     static final String LINE = "waggle_line";
 
@@ -60,21 +72,19 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder)
     private static final Column PATH = col("_metadata.file_path");
 
     /** The rows, of which nothing is read yet but the names of their columns. */
-    public static Source open(SparkSession spark, RowTask settings, Origin origin) {
+    public static Source open(SparkSession spark, RowTask settings, Origin origin, Selection selection) {
         return origin instanceof Origin.Rows table
-                ? columns(table.rows(), settings, lit(""), lit(null).cast(DataTypes.LongType))
-                : open(spark, (Dataset) settings, ((Origin.Files) origin).found());
+                ? columns(table.rows(), settings, selection, lit(""), lit(null).cast(DataTypes.LongType))
+                : open(spark, (Dataset) settings, ((Origin.Files) origin).found(), selection);
     }
 
-    private static Source open(SparkSession spark, Dataset settings, List<FileStatus> files) {
+    private static Source open(SparkSession spark, Dataset settings, List<FileStatus> files, Selection selection) {
         if (settings.format() != DataFormat.PARQUET) {
             return text(spark, settings, files);
         }
         files.forEach(file -> requireNoColon(file.getPath()));
-        return parquet(
-                spark,
-                settings,
-                files.stream().map(file -> file.getPath().toString()).toArray(String[]::new));
+        String[] paths = files.stream().map(file -> file.getPath().toString()).toArray(String[]::new);
+        return columns(parquet(spark, paths), settings, selection, PATH, col("_metadata.row_index"));
     }
 
     /** Spark looks for a checksum beside a local file, under a name that Hadoop then takes for a URI. */
@@ -93,28 +103,45 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder)
                 spark.sparkContext().defaultParallelism());
         FileRecords records = new FileRecords(
                 settings.format(),
-                new TreeSet<>(settings.columns().values()),
+                required(settings),
                 new SerializableConfiguration(spark.sparkContext().hadoopConfiguration()),
                 tasks);
         return new Source(
                 spark.range(0, tasks.size(), 1, Math.max(tasks.size(), 1))
                         .mapPartitions(records, Encoders.row(FileRecords.SCHEMA)),
-                new LineDecoder(settings.format()));
+                new LineDecoder(settings.format()),
+                List.of());
     }
 
-    private static Source parquet(SparkSession spark, Dataset settings, String[] paths) {
-        org.apache.spark.sql.Dataset<Row> rows = reader(spark).parquet(paths);
-        if (paths.length > 1 && !hasAll(settings, rows.schema())) {
-            // Spark has looked at one file only, and others may have more columns.
-            rows = reader(spark).option("mergeSchema", "true").parquet(paths);
+    /** Without merging, Spark takes the columns and the fields of messages from one file. */
+    private static org.apache.spark.sql.Dataset<Row> parquet(SparkSession spark, String[] paths) {
+        try {
+            return reader(spark).option("mergeSchema", paths.length > 1).parquet(paths);
+        } catch (Exception e) {
+            // Types may conflict in a column that has no role; a conflict in another one fails when it is read.
+            if (e instanceof SparkThrowable failure
+                    && String.valueOf(failure.getCondition()).startsWith("CANNOT_MERGE")) {
+                return reader(spark).parquet(paths);
+            }
+            throw e;
         }
-        return columns(rows, settings, PATH, col("_metadata.row_index"));
+    }
+
+    /** Columns that every file must have. */
+    private static Set<String> required(RowTask settings) {
+        return settings.columns().entrySet().stream()
+                .filter(role -> !RowTask.isPromptPart(role.getKey()))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The columns that the recipe names, and where a row stands. */
     private static Source columns(
-            org.apache.spark.sql.Dataset<Row> rows, RowTask settings, Column file, Column number) {
-        List<StructField> wanted = wanted(settings, rows.schema());
+            org.apache.spark.sql.Dataset<Row> rows, RowTask settings, Selection selection, Column file, Column number) {
+        Set<StructField> wanted = wanted(settings, rows.schema());
+        if (selection == Selection.ALL) {
+            wanted.addAll(List.of(rows.schema().fields()));
+        }
         List<Column> columns = new ArrayList<>();
         List<ColumnDecoder.Column> decoded = new ArrayList<>();
         for (StructField field : wanted) {
@@ -122,7 +149,8 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder)
             decoded.add(new ColumnDecoder.Column(field.name(), kind(field.dataType())));
         }
         columns.addAll(List.of(file.as(FILE), number.as(ROW)));
-        return new Source(rows.select(columns.toArray(Column[]::new)), new ColumnDecoder(decoded));
+        return new Source(
+                rows.select(columns.toArray(Column[]::new)), new ColumnDecoder(decoded), List.of(rows.columns()));
     }
 
     /** The files are found already: a bracket in a name is no pattern. */
@@ -132,28 +160,19 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder)
         return spark.read().option("globPaths", "false");
     }
 
-    private static boolean hasAll(RowTask settings, StructType schema) {
-        try {
-            for (String name : settings.columns().values()) {
-                column(schema, name);
-            }
-            return true;
-        } catch (BadRow e) {
-            return false;
-        }
-    }
-
     /** The columns of the file that hold what the recipe names. */
-    private static List<StructField> wanted(RowTask settings, StructType schema) {
+    private static Set<StructField> wanted(RowTask settings, StructType schema) {
         Set<StructField> wanted = new LinkedHashSet<>();
         for (String name : new TreeSet<>(settings.columns().values())) {
             try {
                 wanted.add(column(schema, name));
             } catch (BadRow e) {
-                throw RunException.input("Cannot read data %s: %s", settings.path(), e.reason());
+                if (required(settings).contains(name)) {
+                    throw RunException.input("Cannot read data %s: %s", settings.path(), e.reason());
+                }
             }
         }
-        return List.copyOf(wanted);
+        return wanted;
     }
 
     /** The column that holds what a name means; its parts are looked for as far as types tell them. */

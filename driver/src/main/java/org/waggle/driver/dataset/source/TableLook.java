@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.source;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.SortedMap;
@@ -8,13 +9,24 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.schema.Schema;
 
 /** What a table says of itself, for a recipe that names no more than the table. */
 public final class TableLook {
+    /** Stands for the values of a numeric or boolean column in a {@link Schema}. */
+    static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
+
+    /** Stands for the values of a text column. */
+    static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
+
     private TableLook() {}
 
     /**
@@ -25,7 +37,8 @@ public final class TableLook {
      * @throws RunException if there is no such table, or no column can be the question
      */
     public static SortedMap<String, String> columns(SparkSession spark, String path, String query) {
-        return DataLook.columns(object(rows(spark, path, query).schema()), path);
+        return DatasetFormats.roles(
+                new Schema().add(sample(rows(spark, path, query).schema())), path);
     }
 
     /** The rows; none is read yet. */
@@ -41,18 +54,17 @@ public final class TableLook {
         }
     }
 
-    /** Lists as lists and groups as objects. */
-    private static ObjectNode object(StructType type) {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (StructField field : type.fields()) {
-            if (field.dataType() instanceof ArrayType) {
-                object.putArray(field.name());
-            } else if (field.dataType() instanceof StructType parts) {
-                object.set(field.name(), object(parts));
-            } else {
-                object.put(field.name(), "");
-            }
+    private static JsonNode sample(DataType type) {
+        if (type instanceof ArrayType list) {
+            return JsonNodeFactory.instance.arrayNode().add(sample(list.elementType()));
         }
-        return object;
+        if (type instanceof StructType struct) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            for (StructField field : struct.fields()) {
+                object.set(field.name(), sample(field.dataType()));
+            }
+            return object;
+        }
+        return type instanceof NumericType || type instanceof BooleanType ? ANY_SCALAR : ANY_TEXT;
     }
 }

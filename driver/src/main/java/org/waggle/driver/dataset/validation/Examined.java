@@ -65,19 +65,19 @@ public final class Examined {
 
     /** A problem; its fate is its split, as far as a row alone can tell. */
     public static Row problem(Problem problem, boolean heldOut, int buckets) {
-        return problem(problem, new TreeSet<>(), heldOut, buckets);
+        return problem(problem, new TreeSet<>(), heldOut ? Fate.HELD_OUT : Fate.TRAIN, buckets);
     }
 
     /** A problem of a row that has no value in some columns. */
-    public static Row problem(Problem problem, SortedSet<String> absent, boolean heldOut, int buckets) {
+    public static Row problem(Problem problem, SortedSet<String> absent, Fate fate, int buckets) {
         String extra = ExtraText.of(problem.extra());
         Fingerprint question = question(problem);
         Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
         return RowFactory.create(
-                (heldOut ? Fate.HELD_OUT : Fate.TRAIN).name(),
+                fate.name(),
                 question.bucket(buckets),
                 question.bits(),
-                heldOut,
+                fate == Fate.HELD_OUT,
                 content.bits(),
                 problem.id(),
                 problem.prompt(),
@@ -90,8 +90,8 @@ public final class Examined {
     }
 
     /** A row that is only counted. */
-    public static Row tooLong() {
-        return dropped(Fate.TOO_LONG, "", null, 0);
+    public static Row counted(Fate fate) {
+        return dropped(fate, "", null, 0);
     }
 
     /** A row that is only counted, with why it makes no problem. */

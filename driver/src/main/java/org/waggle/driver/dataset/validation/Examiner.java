@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Iterator;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.broadcast.Broadcast;
@@ -11,15 +12,20 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.util.SerializableConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.NoPreference;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.RowDecoder;
 import org.waggle.driver.dataset.source.RowPlace;
 import org.waggle.driver.spark.Message;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Unfit;
 
@@ -33,6 +39,7 @@ import org.waggle.executor.task.Unfit;
  * @param needs what the recipe can't do without
  * @param heldOut whether these files are the held-out ones
  * @param buckets number of files to come
+ * @param observed collects the columns of the rows
  */
 public record Examiner(
         RowTask settings,
@@ -41,23 +48,29 @@ public record Examiner(
         SerializableConfiguration hadoop,
         Needs needs,
         boolean heldOut,
-        int buckets)
+        int buckets,
+        ObservedSchema observed)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
         RowPlace place = new RowPlace(new Storage(hadoop.value()));
         BadRows bad = new BadRows(place);
+        Schema schema = observed.ofTask();
         Iterable<Row> all = () -> rows;
         return StreamSupport.stream(all.spliterator(), false)
                 .peek(place::next)
                 .filter(Predicate.not(decoder::isBlank))
-                .map(row -> examined(row, place, bad))
+                .map(row -> examined(row, place, bad, schema))
                 .iterator();
     }
 
-    private Row examined(Row row, RowPlace place, BadRows bad) {
+    private Row examined(Row row, RowPlace place, BadRows bad, Schema schema) {
         try {
-            return fitting(row, place);
+            JsonNode decoded = decoder.decode(row);
+            schema.add(decoded);
+            return validated(decoded, () -> place.of(row));
+        } catch (NoPreference e) {
+            return Examined.counted(Fate.NO_PREFERENCE);
         } catch (BadRow e) {
             if (settings.invalid() == Unfit.REFUSE) {
                 throw RunException.input(
@@ -67,21 +80,54 @@ public record Examiner(
         }
     }
 
-    private Row fitting(Row row, RowPlace place) throws BadRow {
-        JsonNode decoded = decoder.decode(row);
-        Problem problem = new RowProblem(settings).of(decoded);
+    private Row validated(JsonNode row, Supplier<String> place) throws BadRow {
+        boolean hasTemplate = model == null || model.value().value().prompts() instanceof PromptRecipe.Chat;
+        Problem problem = new ReservedValues(settings, needs)
+                .added(row, new RowProblem(settings, hasTemplate, needs.reply()).of(row), hasTemplate);
         boolean isHeldOut = isHeldOut(problem);
-        SortedSet<String> absent = new RowNeeds(settings, needs).check(decoded, problem, isHeldOut);
-        int tokens = model == null ? 0 : new ProblemLength(model.value().value(), settings).of(problem);
-        if (tokens <= settings.maxTokens()) {
-            return Examined.problem(problem, absent, isHeldOut, buckets);
+        String excess;
+        try {
+            SortedSet<String> absent = new RowNeeds(settings, needs).check(row, problem, isHeldOut);
+            excess = model == null ? "" : excess(model.value().value(), problem, isHeldOut);
+            if (excess.isEmpty()) {
+                return Examined.problem(problem, absent, isHeldOut ? Fate.HELD_OUT : trainingFate(problem), buckets);
+            }
+        } catch (RunException e) {
+            if (e.kind() != FailureKind.INPUT) {
+                throw e;
+            }
+            // The row's location replaces the id, and equal reasons are counted together.
+            throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
         }
         if (settings.tooLong() == Unfit.REFUSE) {
-            throw RunException.input(
-                    "Invalid row: %s: %d tokens (must be at most max-tokens %d; or set task.too-long=drop)",
-                    place.of(row), tokens, settings.maxTokens());
+            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", place.get(), excess);
         }
-        return Examined.tooLong();
+        return Examined.counted(Fate.TOO_LONG);
+    }
+
+    private Fate trainingFate(Problem problem) {
+        String label = problem.extra().get(RowTask.LABEL);
+        return label != null && needs.consumers().imitate() && Labels.isNegative(label) ? Fate.NEGATIVE : Fate.TRAIN;
+    }
+
+    /** Describes the limit that a problem exceeds, up to the remedy; empty if it fits. */
+    private String excess(ModelSpec spec, Problem problem, boolean isHeldOut) {
+        ProblemLength length = ProblemLength.of(spec, settings, problem);
+        if (!isHeldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
+            length = length.withAnswer(spec, problem);
+        }
+        if (length.total() > settings.maxTokens()) {
+            return "%d tokens (must be at most max-tokens %d".formatted(length.total(), settings.maxTokens());
+        }
+        int sampled =
+                (isHeldOut ? needs.consumers().heldOut() : needs.consumers().train()).sampledTokens();
+        int tokens =
+                Math.max(length.prompt() + sampled, !isHeldOut && (needs.reply() || needs.pair()) ? length.total() : 0);
+        int context = spec.shape().maxPositions();
+        return tokens <= context
+                ? ""
+                : "%d tokens with its completion (must be at most the model's context length %d"
+                        .formatted(tokens, context);
     }
 
     private boolean isHeldOut(Problem problem) {

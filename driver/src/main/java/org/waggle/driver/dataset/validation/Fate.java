@@ -6,6 +6,10 @@ public enum Fate {
     TRAIN("to train on"),
     /** It is a problem of the held-out split. */
     HELD_OUT("held out"),
+    /** It is a training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
+    NEGATIVE("labelled as bad and skipped by SFT"),
+    /** It is a tied pair, or one with an empty completion. */
+    NO_PREFERENCE("dropped as tied or empty pairs"),
     /** It says the same as another row. */
     DUPLICATE("dropped as duplicates"),
     /** It is among the training files, but its question is held out by other files. */
@@ -30,6 +34,6 @@ public enum Fate {
 
     /** Whether it is a problem of the snapshot. */
     public boolean isKept() {
-        return this == TRAIN || this == HELD_OUT;
+        return this == TRAIN || this == HELD_OUT || this == NEGATIVE;
     }
 }

@@ -29,6 +29,7 @@ import org.waggle.executor.task.RowTask;
  * @param training names of columns that rewards of training can't do without, each with the name of such a reward
  * @param heldOut the same of evaluators
  * @param measured another task whose held-out questions the rows mustn't give away; null for none
+ * @param consumers the phases and rewards that validate each row
  */
 public record Needs(
         boolean reply,
@@ -36,7 +37,8 @@ public record Needs(
         boolean label,
         SortedMap<String, String> training,
         SortedMap<String, String> heldOut,
-        @Nullable Task measured)
+        @Nullable Task measured,
+        Consumers consumers)
         implements Serializable {
     private static final Set<String> READ_HERE = Set.of(
             RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
@@ -51,7 +53,7 @@ public record Needs(
             boolean label,
             SortedMap<String, String> training,
             SortedMap<String, String> heldOut) {
-        this(reply, pair, label, training, heldOut, null);
+        this(reply, pair, label, training, heldOut, null, Consumers.NONE);
     }
 
     /** What the phases, rewards and evaluators of a recipe and its nodes need. */
@@ -67,7 +69,11 @@ public record Needs(
     }
 
     private Needs beside(@Nullable Task other) {
-        return new Needs(reply, pair, label, training, heldOut, other);
+        return new Needs(reply, pair, label, training, heldOut, other, consumers);
+    }
+
+    private Needs readBy(Consumers others) {
+        return new Needs(reply, pair, label, training, heldOut, measured, others);
     }
 
     private static Needs of(Recipe recipe, List<PhaseRecipe> phases) {
@@ -82,8 +88,8 @@ public record Needs(
                         Stream.of(recipe.of(phase).rewards()),
                         recipe.nodes().values().stream().map(NodeRecipe::rewards)))
                 .forEach(rewards -> training.putAll(columns(rewards, named)));
-        return of(
-                signals, training, recipe.evaluators().isEmpty() ? new TreeMap<>() : columns(recipe.rewards(), named));
+        return of(signals, training, recipe.evaluators().isEmpty() ? new TreeMap<>() : columns(recipe.rewards(), named))
+                .readBy(Consumers.of(recipe, phases));
     }
 
     private static Needs of(
@@ -99,7 +105,7 @@ public record Needs(
     /** What a task needs of the rows that it makes its problems of, if these are needed of it. */
     public Needs of(DerivedTask task) {
         if (task.keepsColumns()) {
-            return task.task() instanceof DerivedTask inner ? of(inner) : this;
+            return task.task() instanceof DerivedTask inner ? of(inner) : readBy(consumers.withoutRewards());
         }
         SortedMap<String, String> columns = new TreeMap<>();
         task.columns().forEach(column -> columns.put(column, "judge"));
@@ -109,14 +115,14 @@ public record Needs(
     /** What rewards need that judge completions of all problems. */
     public static Needs of(Task task, Map<String, Reward> rewards) {
         SortedMap<String, String> columns = columns(rewards, named(Stream.of(task)));
-        return new Needs(false, false, false, columns, columns);
+        return new Needs(false, false, false, columns, columns).readBy(Consumers.of(rewards));
     }
 
     /** Names of columns that go to the rewards. */
     private static Set<String> named(Stream<Task> tasks) {
         return tasks.map(DerivedTask::source)
                 .flatMap(task -> task instanceof RowTask data ? data.columns().keySet().stream() : Stream.empty())
-                .filter(name -> !READ_HERE.contains(name))
+                .filter(name -> !READ_HERE.contains(name) && !RowTask.isPromptPart(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

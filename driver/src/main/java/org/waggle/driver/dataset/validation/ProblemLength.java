@@ -1,37 +1,51 @@
 package org.waggle.driver.dataset.validation;
 
+import java.util.ArrayList;
 import java.util.List;
-import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
 import org.waggle.executor.gradient.Replies;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Counts the tokens of problems as training will see them.
+ * The token counts of a problem as training will see it.
  *
- * @param model whose tokenizer is asked
- * @param settings what a problem brings
+ * @param prompt tokens of the prompt
+ * @param total tokens of the prompt and its longest stored completion
  */
-record ProblemLength(ModelSpec model, RowTask settings) {
+record ProblemLength(int prompt, int total) {
     private static final Seed ANY = new Seed(0);
 
-    /** Tokens of the prompt, with the longest reply that the problem brings. */
-    int of(Problem problem) {
+    /**
+     * Tokenizes a problem.
+     *
+     * @throws RunException if the model's tokenizer or chat template cannot represent it
+     */
+    static ProblemLength of(ModelSpec model, RowTask settings, Problem problem) {
         Replies replies = new Replies(TokenizerCache.prompts(model));
-        int longest = replies.prompts().tokens(problem).length;
+        replies.prompts().validate(problem);
+        int prompt = replies.prompts().tokens(problem).length;
+        List<TrainingSequence> sequences = new ArrayList<>();
         if (problem.extra().containsKey(RowTask.COMPLETION)) {
-            String completion = settings.demonstration(problem, ANY);
-            longest =
-                    Math.max(longest, replies.conversation(problem, completion).totalLength());
+            sequences.add(replies.conversation(problem, settings.demonstration(problem, ANY)));
         }
         if (problem.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED))) {
-            Preference pair = settings.preference(problem, ANY);
-            longest = Math.max(longest, replies.reply(problem, pair.chosen()).totalLength());
-            longest = Math.max(longest, replies.reply(problem, pair.rejected()).totalLength());
+            sequences.addAll(replies.pair(problem, settings.preference(problem, ANY)));
         }
-        return longest;
+        return new ProblemLength(
+                prompt,
+                sequences.stream().mapToInt(TrainingSequence::totalLength).reduce(prompt, Math::max));
+    }
+
+    /** Returns the length with the reference answer as the completion, which SFT uses where a row has no other. */
+    ProblemLength withAnswer(ModelSpec model, Problem problem) {
+        int tokens = new Replies(TokenizerCache.prompts(model))
+                .conversation(problem, problem.answer())
+                .totalLength();
+        return new ProblemLength(prompt, Math.max(total, tokens));
     }
 }

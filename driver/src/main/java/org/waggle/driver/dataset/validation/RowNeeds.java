@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.waggle.common.data.Problem;
-import org.waggle.driver.dataset.format.Messages;
+import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.Labels;
@@ -37,41 +38,51 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
                 if (!problem.extra().containsKey(name)) {
                     throw new BadRow("%s", lack(row, name));
                 }
-                checkReply(row, name, problem);
             }
         }
         if (!heldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
         }
         if (!heldOut && needs.label()) {
-            checkLabel(row, problem);
+            checkLabel(row, problem, RowTask.LABEL);
+        }
+        if (settings.hasPreferences() && problem.extra().containsKey(RowTask.PROBABILITY)) {
+            checkLabel(row, problem, RowTask.PROBABILITY);
+        }
+        Consumers consumers = needs.consumers();
+        checkRewards(row, problem, (heldOut ? consumers.heldOut() : consumers.train()).rewards());
+        if (!heldOut) {
+            consumers.phases().forEach(phase -> phase.validate(settings, problem));
         }
         return absent;
     }
 
-    private void checkLabel(JsonNode row, Problem problem) throws BadRow {
-        String label = problem.extra().get(RowTask.LABEL);
+    private void checkLabel(JsonNode row, Problem problem, String role) throws BadRow {
+        String label = problem.extra().get(role);
         if (label == null) {
-            throw new BadRow("%s", lack(row, RowTask.LABEL));
+            throw new BadRow("%s", lack(row, role));
         }
         try {
             Labels.parse(label);
         } catch (IllegalArgumentException e) {
             throw new BadRow(
-                    "column '%s': %s",
-                    settings.columns().getOrDefault(RowTask.LABEL, RowTask.LABEL), String.valueOf(e.getMessage()));
+                    "column '%s': %s", settings.columns().getOrDefault(role, role), String.valueOf(e.getMessage()));
         }
     }
 
-    /** Of a conversation only the last message is the reply: what stands between would be lost. */
-    private void checkReply(JsonNode row, String name, Problem problem) throws BadRow {
-        String column = settings.columns().getOrDefault(name, name);
-        if (settings.hasSharedBeginnings() || Values.present(row, column).isTextual()) {
-            return;
-        }
-        int messages = Messages.afterQuestion(Messages.of(row, column), problem);
-        if (messages != 1) {
-            throw new BadRow("column '%s' has %d messages after the question (must be one)", column, messages);
+    private void checkRewards(JsonNode row, Problem problem, Map<String, Reward> rewards) throws BadRow {
+        for (Map.Entry<String, Reward> reward : rewards.entrySet()) {
+            // A reward that also reads other columns may do without an answer.
+            if (problem.answer().isBlank()
+                    && reward.getValue().neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER))) {
+                throw new BadRow(
+                        "%s (the reward %s needs it)",
+                        settings.columns().containsKey(RowTask.ANSWER)
+                                ? lack(row, RowTask.ANSWER)
+                                : "task.columns names no answer among " + String.join(", ", Values.names(row)),
+                        reward.getKey());
+            }
+            reward.getValue().validate(problem);
         }
     }
 
@@ -108,7 +119,10 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
                 case RowTask.ANSWER ->
                     !problem.answer().isEmpty()
                             || Values.optional(row, column.getValue()).isPresent();
-                default -> problem.extra().containsKey(column.getKey());
+                default ->
+                    RowTask.reachesRewards(column.getKey())
+                            ? problem.extra().containsKey(column.getKey())
+                            : Values.optional(row, column.getValue()).isPresent();
             };
             if (!isThere) {
                 absent.add(column.getKey());

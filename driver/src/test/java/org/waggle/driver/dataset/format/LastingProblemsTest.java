@@ -44,7 +44,7 @@ class LastingProblemsTest {
         Dataset settings = Settings.of(
                 columns.chars().boxed().collect(Collectors.toMap(NAMES::get, letter -> Character.toString(letter))));
 
-        Problem problem = new RowProblem(settings).of(new ObjectMapper().readTree(row.replace('\'', '"')));
+        Problem problem = new RowProblem(settings, true, false).of(new ObjectMapper().readTree(row.replace('\'', '"')));
 
         assertThat(String.join(
                         " ~ ",

@@ -27,7 +27,7 @@ class RowProblemTest {
     }
 
     private static Problem problem(Dataset settings, String json) throws BadRow {
-        return new RowProblem(settings).of(row(json));
+        return new RowProblem(settings, true, false).of(row(json));
     }
 
     @Test

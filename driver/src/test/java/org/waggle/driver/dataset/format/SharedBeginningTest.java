@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.Settings;
 import org.waggle.driver.dataset.schema.BadRow;
 
 class SharedBeginningTest {
@@ -31,9 +34,12 @@ class SharedBeginningTest {
         return row;
     }
 
+    private static Problem problem(JsonNode row) throws BadRow {
+        return new RowProblem(Settings.of(Map.of("chosen", "c", "rejected", "r")), true, false).of(row);
+    }
+
     private static String reason(JsonNode row) {
-        return catchThrowableOfType(BadRow.class, () -> SharedBeginning.of(row, "c", "r"))
-                .reason();
+        return catchThrowableOfType(BadRow.class, () -> problem(row)).reason();
     }
 
     /** Expected values are what TRL's extract_prompt gives. */
@@ -52,36 +58,33 @@ class SharedBeginningTest {
         assertThat(shared.text()).isEqualTo(text);
         assertThat(shared.chosen()).isEqualTo(better);
         assertThat(shared.rejected()).isEqualTo(worse);
-        assertThat(shared.messages()).isEmpty();
+        assertThat(problem(texts(chosen, rejected)).extra()).containsEntry("trained-part", "continuation");
     }
 
     @Test
     void conversationsAreCutBeforeTheLastMessage() throws BadRow {
-        SharedBeginning shared = SharedBeginning.of(
-                conversations(new String[] {"a", "b", "c", "good"}, new String[] {"a", "b", "c", "bad"}), "c", "r");
+        Problem problem =
+                problem(conversations(new String[] {"a", "b", "c", "good"}, new String[] {"a", "b", "c", "bad"}));
 
-        assertThat(shared.messages()).hasSize(3);
-        assertThat(shared.text()).isEmpty();
-        assertThat(shared.chosen()).isEqualTo("good");
-        assertThat(shared.rejected()).isEqualTo("bad");
+        assertThat(Messages.contents(problem.chat())).containsExactly("a", "b", "c");
+        assertThat(problem.extra()).isEqualTo(Map.of("chosen", "good", "rejected", "bad"));
     }
 
     @Test
     void aConversationMayBeJsonInAColumnOfText() throws BadRow {
         JsonNode row = conversations(new String[] {"a", "good"}, new String[] {"a", "bad"});
 
-        assertThat(SharedBeginning.of(
-                                texts(row.get("c").toString(), row.get("r").toString()), "c", "r")
-                        .chosen())
-                .isEqualTo("good");
+        assertThat(problem(texts(row.get("c").toString(), row.get("r").toString()))
+                        .extra())
+                .containsEntry("chosen", "good");
     }
 
     @Test
-    void pairsWithoutAQuestionOrWithSeveralRepliesAreRefused() {
+    void pairsWithoutACommonPromptOrACompletionAreRefused() {
         assertThat(reason(texts("Foo", "Bar"))).startsWith("columns 'c' and 'r' don't begin alike");
         assertThat(reason(texts("Foo", "Foo"))).isEqualTo("columns 'c' and 'r' say the same");
-        assertThat(reason(conversations(new String[] {"a", "b", "c", "d"}, new String[] {"a", "x", "c", "d"})))
-                .isEqualTo("column 'c' has 3 messages after what both replies begin with (must be one)");
+        assertThat(reason(conversations(new String[] {"a", "b", "c", "d"}, new String[] {"x", "b", "c", "d"})))
+                .isEqualTo("columns 'c' and 'r' have different prompts (must be equal up to an assistant turn)");
         assertThat(reason(conversations(new String[] {"a", "b"}, new String[] {"a", " "})))
                 .isEqualTo("column 'r' ends with a message whose content is empty (must be text)");
     }

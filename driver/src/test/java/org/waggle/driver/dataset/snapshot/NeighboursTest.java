@@ -28,7 +28,7 @@ class NeighboursTest {
     void duplicatesAndWhatIsHeldOutElsewhereAreFoundByTheRowBefore() {
         Neighbours neighbours = new Neighbours();
         List<Row> sorted = List.of(
-                withSchema(Examined.tooLong()),
+                withSchema(Examined.counted(Fate.TOO_LONG)),
                 row("a", "1", true),
                 row("a", "1", true),
                 row("a", "1", false),

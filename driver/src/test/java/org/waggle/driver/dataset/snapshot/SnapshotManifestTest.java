@@ -37,7 +37,9 @@ class SnapshotManifestTest {
                 List.of(new Part("train-00000.parquet", Split.TRAIN, 9, 4)),
                 List.of(new SourceFile("file:/data.jsonl", 120, 1_700_000_000_000L)),
                 List.of(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                List.of(),
+                SourceColumns.NONE);
     }
 
     @Test
@@ -91,7 +93,9 @@ class SnapshotManifestTest {
                 List.of(
                         new Dropped("column 'a' is null", 1200, "data/x.jsonl line 4"),
                         new Dropped("other reasons", 3, "")),
-                new TreeMap<>());
+                new TreeMap<>(),
+                List.of(),
+                SourceColumns.NONE);
 
         assertThat(DataCounts.of(manifest))
                 .isEqualTo("1,212 rows: 9 to train on, 0 held out, 1,203 dropped as invalid"

@@ -36,7 +36,8 @@ class SnapshotTaskTest {
             new SerializableConfiguration(new Configuration()),
             "",
             List.of(),
-            Set.of());
+            Set.of(),
+            SourceColumns.NONE);
 
     @BeforeEach
     void write() throws IOException {
@@ -49,7 +50,8 @@ class SnapshotTaskTest {
                 new SerializableConfiguration(new Configuration()),
                 folder.toString(),
                 parts,
-                Set.of());
+                Set.of(),
+                SourceColumns.NONE);
     }
 
     private Part part(String name, Split split, int first, int rows) throws IOException {
@@ -107,9 +109,11 @@ class SnapshotTaskTest {
         Map<String, String> columns = Map.of("prompt", "p", "answer", "a", "tests", "t");
         SerializableConfiguration hadoop = new SerializableConfiguration(new Configuration());
 
-        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("answer")).optionalColumns())
+        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("answer"), SourceColumns.NONE)
+                        .optionalColumns())
                 .containsExactly("answer", "tests");
-        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("tests")).optionalColumns())
+        assertThat(new SnapshotTask(Settings.of(columns), hadoop, "", List.of(), Set.of("tests"), SourceColumns.NONE)
+                        .optionalColumns())
                 .containsExactly("tests");
     }
 

@@ -83,7 +83,7 @@ class DataLookTest {
     @Test
     void aTitleAboveTheNamesIsTold() {
         assertThatThrownBy(() -> columns("a.csv", "Sums of our school\nquestion,answer\n1+1=,2\n"))
-                .hasMessageContaining("it has Sums of our school (say task.columns")
+                .hasMessageContaining("it has Sums of our school (set task.columns")
                 .hasMessageEndingWith("in a table the names stand in the first line)");
         assertThatThrownBy(() -> columns("a.csv", "Sums,,\n,,\nquestion,answer,level\n1+1=,2,1\n"))
                 .hasMessageEndingWith("(delete what is above the names)");
@@ -93,11 +93,26 @@ class DataLookTest {
     void whatNobodyCanTellIsAskedFor() throws IOException {
         assertThatThrownBy(() -> columns("a.csv", "a,b\n1,2\n"))
                 .hasMessageContaining("which column of data")
-                .hasMessageContaining("it has a, b (say task.columns");
-        assertThatThrownBy(
-                        () -> columns("a.jsonl", "{\"instruction\": \"Add.\", \"input\": \"1, 1\", \"output\": \"2\"}"))
-                .hasMessageContaining("it has instruction, input, output");
-        assertThatThrownBy(() -> columns("a.xlsx", "PK")).hasMessageContaining("no name ends in .jsonl");
+                .hasMessageContaining("it has a, b (set task.columns");
+        assertThatThrownBy(() -> columns("a.xlsx", "PK"))
+                .hasMessageEndingWith("it is a workbook (save the sheet as CSV in UTF-8)");
+        assertThatThrownBy(() -> columns("a.parquet", "version https://git-lfs.github.com/spec/v1"))
+                .hasMessageEndingWith("(run git lfs pull)");
+        assertThatThrownBy(() -> columns("a.arrow", "question")).hasMessageEndingWith("it is not an Arrow file");
+        assertThatThrownBy(() -> columns("a.bin", "PK")).hasMessageContaining("no name ends in .jsonl");
         assertThatThrownBy(() -> look("b.csv").format()).hasMessageContaining("there is no such file or folder");
+    }
+
+    @Test
+    void columnsComeFromAllRowsOfAllFiles() throws IOException {
+        Files.writeString(
+                folder.resolve("a.jsonl"),
+                "{\"instruction\": \"q\", \"label\": 1}\n".repeat(5000)
+                        + "{broken\n{\"input\": \"i\", \"label\": 7}\n");
+        Files.writeString(folder.resolve("b.jsonl"), "{\"system\": \"s\", \"output\": \"a\"}");
+
+        assertThat(look("").columns(DataFormat.JSONL))
+                .isEqualTo(Map.of(
+                        "prompt", "instruction", "prompt_input", "input", "system", "system", "completion", "output"));
     }
 }

@@ -24,7 +24,7 @@ class RowNeedsTest {
 
     private static void check(Dataset settings, Needs needs, String json, boolean heldOut) throws Exception {
         JsonNode row = new ObjectMapper().readTree(json.replace('\'', '"'));
-        new RowNeeds(settings, needs).check(row, new RowProblem(settings).of(row), heldOut);
+        new RowNeeds(settings, needs).check(row, new RowProblem(settings, true, false).of(row), heldOut);
     }
 
     private static String reason(Dataset settings, Needs needs, String json) {
@@ -56,7 +56,7 @@ class RowNeedsTest {
 
         assertThat(reason(settings, PAIR, "{'p': 'q', 'c': 'a', 'r': null}")).isEqualTo("column 'r' is null");
         assertThat(reason(settings, PAIR, "{'p': 'q', 'c': " + turns + ", 'r': 'b'}"))
-                .isEqualTo("column 'c' has 3 messages after the question (must be one)");
+                .isEqualTo("column 'c' has turns after the prompt that the other completion lacks");
         assertThatCode(() -> check(settings, PAIR, "{'p': 'more', 'c': " + turns + ", 'r': 'b'}", false))
                 .doesNotThrowAnyException();
     }
@@ -68,7 +68,8 @@ class RowNeedsTest {
         assertThat(reason(settings, Needs.of(settings, Map.of("right", new ExactMatch())), "{'p': 'q', 'a': null}"))
                 .isEqualTo("column 'a' is null (the reward right needs it)");
         check(settings, Needs.of(settings, Map.of("brief", new Length(0, 1, 9))), "{'p': 'q', 'a': null}", false);
-        check(settings, Needs.of(settings, Map.of("right", new ExactMatch())), "{'p': 'q', 'a': ''}", false);
+        assertThat(reason(settings, Needs.of(settings, Map.of("right", new ExactMatch())), "{'p': 'q', 'a': ' '}"))
+                .isEqualTo("column 'a' is empty (the reward right needs it)");
     }
 
     @Test
@@ -78,7 +79,9 @@ class RowNeedsTest {
         JsonNode empty = new ObjectMapper().readTree("{\"p\": \"q\", \"a\": \"\", \"t\": 0, \"l\": false}");
         RowNeeds needs = new RowNeeds(settings, REPLY);
 
-        assertThat(needs.absent(row, new RowProblem(settings).of(row))).containsExactly("answer", "level");
-        assertThat(needs.absent(empty, new RowProblem(settings).of(empty))).isEmpty();
+        assertThat(needs.absent(row, new RowProblem(settings, true, false).of(row)))
+                .containsExactly("answer", "level");
+        assertThat(needs.absent(empty, new RowProblem(settings, true, false).of(empty)))
+                .isEmpty();
     }
 }

@@ -1,0 +1,169 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.failure.OneLine;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * The choices of one multiple-choice row. The prompt lists them as A, B, C, and the answer becomes that letter.
+ *
+ * @param texts the choices in the order shown; empty for a row without choices
+ * @param labels their labels in the data, in lower case; empty if the data have none
+ */
+record AnswerChoices(List<String> texts, List<String> labels) {
+    private static final int MAX_CHOICES = 26;
+    private static final Pattern LETTERED = Pattern.compile("(?s)\\(?([A-Za-z]) ?[.):]\\s*(.*)");
+
+    static AnswerChoices of(RoleValues row) throws BadRow {
+        AnswerChoices choices = row.has(RowTask.CHOICES) ? ofColumn(row) : ofColumns(row);
+        if (choices.texts.size() > MAX_CHOICES) {
+            throw new BadRow("it has %d choices (must be at most %d)", choices.texts.size(), MAX_CHOICES);
+        }
+        return choices;
+    }
+
+    private static AnswerChoices ofColumn(RoleValues row) throws BadRow {
+        JsonNode value = Values.parsed(row.value(RowTask.CHOICES));
+        if (value.path("text").isArray()) {
+            return of(
+                    value.path("text").valueStream(),
+                    value.path("label").valueStream().map(JsonNode::asText));
+        }
+        if (value.isObject()) {
+            List<String> keys = Values.names(value).stream()
+                    .filter(value::hasNonNull)
+                    .sorted()
+                    .toList();
+            return of(keys.stream().map(value::path), keys.stream());
+        }
+        if (!value.isArray() && !Values.isEmpty(value)) {
+            throw new BadRow(
+                    "column '%s' is %s (must be a list of choices, in CSV as JSON)",
+                    row.column(RowTask.CHOICES), Values.kind(value));
+        }
+        return of(
+                value.valueStream().map(item -> item.has("text") ? item.path("text") : item),
+                value.findValuesAsText("label").stream());
+    }
+
+    private static AnswerChoices ofColumns(RoleValues row) throws BadRow {
+        Map<String, JsonNode> choices = new TreeMap<>();
+        for (String role : row.settings().columns().keySet()) {
+            if (role.startsWith(RowTask.CHOICE) && !Values.isEmpty(row.value(role))) {
+                choices.put(role.substring(RowTask.CHOICE.length()), row.value(role));
+            }
+        }
+        if (isAnswerAChoice(row)) {
+            // Otherwise the correct choice would have the same letter in every row.
+            String prompt = row.text(RowTask.PROMPT);
+            return of(
+                    choices.values().stream()
+                            .sorted(Comparator.comparing(
+                                    choice -> Fingerprint.of(prompt + choice).name())),
+                    Stream.empty());
+        }
+        return of(choices.values().stream(), choices.keySet().stream());
+    }
+
+    private static AnswerChoices of(Stream<JsonNode> texts, Stream<String> labels) {
+        return new AnswerChoices(
+                texts.map(text -> Values.shown(text).strip()).toList(),
+                labels.map(label -> label.toLowerCase(Locale.ROOT)).toList());
+    }
+
+    private static boolean isAnswerAChoice(RoleValues row) {
+        return row.settings().columns().entrySet().stream()
+                .anyMatch(role -> role.getKey().startsWith(RowTask.CHOICE)
+                        && role.getValue().equals(row.column(RowTask.ANSWER)));
+    }
+
+    /** Returns the part of the prompt that lists the choices; empty without choices. */
+    String listing() {
+        boolean areLettered = IntStream.range(0, texts.size()).allMatch(i -> {
+            Matcher choice = LETTERED.matcher(texts.get(i));
+            return choice.matches() && choice.group(1).equalsIgnoreCase(letter(i));
+        });
+        return texts.isEmpty()
+                ? ""
+                : IntStream.range(0, texts.size())
+                        .mapToObj(i -> letter(i) + ". "
+                                + (areLettered ? LETTERED.matcher(texts.get(i)).replaceFirst("$2") : texts.get(i)))
+                        .collect(Collectors.joining("\n", "", "\n\nAnswer with the letter of the correct choice."));
+    }
+
+    /** Returns the letter shown for the row's answer; empty if it is withheld, as in many test splits. */
+    String answer(RoleValues row, String answer) throws BadRow {
+        String key = answer.strip();
+        if (key.isEmpty() || (key.equals("-1") && !texts.contains(key))) {
+            return "";
+        }
+        int index = isAnswerAChoice(row) ? texts.indexOf(key) : index(row, key);
+        if (index < 0 || index >= texts.size()) {
+            throw new BadRow(
+                    "column '%s' is '%s' (must be the letter, the text or the index from 0 of one of the %d choices)",
+                    row.column(RowTask.ANSWER), OneLine.of(key), texts.size());
+        }
+        return letter(index);
+    }
+
+    private int index(RoleValues row, String key) throws BadRow {
+        JsonNode value = row.value(RowTask.ANSWER);
+        if (value.isArray()) {
+            List<Integer> marks =
+                    value.valueStream().map(mark -> mark.asInt(-1)).toList();
+            boolean isOneHot = marks.size() == texts.size() && Collections.frequency(marks, 1) == 1;
+            return isOneHot ? marks.indexOf(1) : marks.size() == 1 ? marks.get(0) : -1;
+        }
+        if (key.matches("[0-9]{1,2}")) {
+            return numbered(row, key);
+        }
+        String label = key.replaceFirst("^\\(?(\\w)[.)]$", "$1").toLowerCase(Locale.ROOT);
+        int letter =
+                labels.contains(label) ? labels.indexOf(label) : label.matches("[a-z]") ? label.charAt(0) - 'a' : -1;
+        boolean isLetter = letter >= 0 && letter < texts.size() && !(key.equals(label) && texts.contains(key));
+        return isLetter ? letter : texts.indexOf(key);
+    }
+
+    private int numbered(RoleValues row, String key) throws BadRow {
+        int index = Integer.parseInt(key);
+        // A class label counts from 0 even beside columns sol1 and sol2, as in PIQA.
+        if (row.column(RowTask.ANSWER).equalsIgnoreCase(RowTask.LABEL)) {
+            return index;
+        }
+        if (labels.contains("1")) {
+            return labels.contains(key) ? labels.indexOf(key) : texts.indexOf(key);
+        }
+        int byText = texts.indexOf(key);
+        if (byText < 0 || row.value(RowTask.ANSWER).isNumber()) {
+            return index;
+        }
+        if (byText != index
+                && index < texts.size()
+                && row.settings() instanceof Dataset files
+                && files.format() == DataFormat.CSV) {
+            throw new BadRow(
+                    "column '%s' is %s, the index of one choice and the text of another (use letters)",
+                    row.column(RowTask.ANSWER), key);
+        }
+        return byText;
+    }
+
+    private static String letter(int index) {
+        return Character.toString('A' + index);
+    }
+}

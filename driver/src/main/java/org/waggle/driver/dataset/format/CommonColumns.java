@@ -1,0 +1,56 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.task.RowTask;
+
+/** Assigns the roles that mean the same in every format. */
+final class CommonColumns {
+    private static final Pattern MESSAGES_AS_TEXT = Pattern.compile("\\s*\\[\\s*\\{\\s*[\"'](role|content|from)[\"']");
+
+    private CommonColumns() {}
+
+    static void assign(Roles roles) {
+        roles.assign(
+                RowTask.ANSWER,
+                "reward_model.ground_truth",
+                "answer",
+                "ground_truth",
+                "target",
+                "solution",
+                "answers.text.0");
+        roles.assign(RowTask.COMPLETION, "completion", "response", "output");
+        roles.assign(RowTask.SYSTEM, "system", "system_prompt", "system_message");
+        roles.assign(RowTask.TEMPLATE_VARIABLES, "chat_template_kwargs");
+        assignPrompt(roles);
+        if (roles.has(RowTask.MESSAGES)) {
+            roles.assign(RowTask.TOOLS, "tools", "functions");
+        }
+    }
+
+    private static void assignPrompt(Roles roles) {
+        Schema schema = roles.schema();
+        Optional<String> prompt = roles.free("prompt", "question", "problem", "instruction", "text", "query")
+                .or(() -> roles.free("input")
+                        .filter(column -> !schema.sample(column).isObject()));
+        prompt.filter(column -> isConversation(schema.sample(column)))
+                .or(() -> roles.free("messages", "conversations", "conversation")
+                        .filter(column -> prompt.isEmpty() || schema.hasValues(column)))
+                .or(() -> roles.free("chat", "dialogue", "dialog")
+                        .filter(column -> prompt.isEmpty() && isConversation(schema.sample(column))))
+                .ifPresent(column -> roles.columns().put(RowTask.MESSAGES, column));
+        if (!roles.has(RowTask.MESSAGES) && prompt.isPresent()) {
+            roles.columns().put(RowTask.PROMPT, prompt.get());
+            roles.assign(RowTask.CHAT, "chat");
+            roles.free("history", "chat_history")
+                    .filter(schema::isList)
+                    .ifPresent(column -> roles.columns().put(RowTask.HISTORY, column));
+        }
+    }
+
+    private static boolean isConversation(JsonNode sample) {
+        return sample.isArray() || MESSAGES_AS_TEXT.matcher(sample.asText()).lookingAt();
+    }
+}

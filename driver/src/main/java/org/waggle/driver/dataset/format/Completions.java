@@ -1,0 +1,189 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+
+/** The completion, chosen and rejected values of one row, each as a list of messages. */
+final class Completions {
+    private static final List<String> PAIR = List.of(RowTask.CHOSEN, RowTask.REJECTED);
+
+    private final RoleValues row;
+    private final Map<String, List<JsonNode>> byRole = new TreeMap<>();
+
+    Completions(RoleValues row) throws BadRow {
+        this.row = row;
+        Optional<ArrayNode> steps = Stepwise.steps(row);
+        if (steps.isPresent()) {
+            setText(
+                    RowTask.COMPLETION,
+                    steps.get().valueStream().map(JsonNode::asText).collect(Collectors.joining("\n")));
+        } else {
+            read(RowTask.COMPLETION);
+        }
+        if (UltraFeedback.isRated(row.settings().columns())) {
+            List<String> pair = UltraFeedback.bestAndWorst(row.json(), row.column(RowTask.CHOSEN));
+            setPair(pair.get(0), pair.get(1));
+        } else {
+            read(RowTask.CHOSEN);
+            read(RowTask.REJECTED);
+        }
+    }
+
+    private void read(String role) throws BadRow {
+        JsonNode value = row.value(role);
+        // Beside a text prompt, a completion that looks like JSON messages may be just what the model should write.
+        boolean mayBeJson = !row.has(RowTask.PROMPT) || (PAIR.contains(role) && !row.has(RowTask.CHAT));
+        if (value.isObject()) {
+            byRole.put(role, List.of(Messages.converted(value.deepCopy(), row.column(role))));
+        } else if (value.isArray() || (mayBeJson && Messages.isConversation(value))) {
+            byRole.put(
+                    role,
+                    Messages.of(row.json(), row.column(role)).valueStream().toList());
+        } else if (!Values.isEmpty(value)) {
+            setText(role, value.asText());
+        }
+    }
+
+    private void setText(String role, String text) {
+        byRole.put(role, List.of(Messages.message(Messages.ASSISTANT, text)));
+    }
+
+    void setPair(String chosen, String rejected) {
+        setText(RowTask.CHOSEN, chosen);
+        setText(RowTask.REJECTED, rejected);
+    }
+
+    private List<JsonNode> messages(String role) {
+        return byRole.getOrDefault(role, List.of());
+    }
+
+    /** Removes the blank that follows "Assistant:" in a transcript. */
+    void strip() {
+        byRole.values().stream()
+                .flatMap(List::stream)
+                .filter(message -> message.path(Messages.CONTENT).isTextual())
+                .forEach(message -> ((ObjectNode) message)
+                        .put(
+                                Messages.CONTENT,
+                                message.path(Messages.CONTENT).asText().strip()));
+    }
+
+    boolean contain(JsonNode message) {
+        return byRole.values().stream().map(Messages::lastText).anyMatch(Messages.lastText(List.of(message))::equals);
+    }
+
+    /** Takes the last turn of a conversation as the completion, unless a column has one or the turn has no content. */
+    void addFinalTurn(JsonNode message) {
+        if (message.hasNonNull(Messages.CONTENT) || WholeReply.hasMoreThanText(message)) {
+            byRole.putIfAbsent(RowTask.COMPLETION, List.of(message));
+        }
+    }
+
+    /** The published hh-rlhf and UltraFeedback both have a few pairs with an empty side. */
+    void skipIfEmptyPair() throws NoPreference {
+        if (PAIR.stream().filter(byRole::containsKey).map(this::messages).anyMatch(WholeReply::isEmpty)) {
+            throw new NoPreference();
+        }
+    }
+
+    /**
+     * Splits a pair of transcripts into turns; false, without a change, if they do not diverge at an assistant turn.
+     */
+    boolean parseTranscripts() throws BadRow {
+        List<JsonNode> chosen = HhRlhf.turns(row.value(RowTask.CHOSEN).asText());
+        List<JsonNode> rejected = HhRlhf.turns(row.value(RowTask.REJECTED).asText());
+        if (sharedLength(chosen, rejected) == 0) {
+            return false;
+        }
+        if (chosen.equals(rejected)) {
+            throw new NoPreference();
+        }
+        byRole.put(RowTask.CHOSEN, chosen);
+        byRole.put(RowTask.REJECTED, rejected);
+        skipIfEmptyPair();
+        return true;
+    }
+
+    /**
+     * Removes the prompt from completions that repeat it, and returns it; empty if none does.
+     *
+     * @param question the last message of the row's own prompt
+     */
+    List<JsonNode> removePrompt(String question) throws BadRow {
+        List<JsonNode> prompt = PAIR.stream().allMatch(this::repeatsPrompt) ? removeSharedPrompt() : List.of();
+        for (String role : byRole.keySet().stream().filter(this::repeatsPrompt).toList()) {
+            List<JsonNode> messages = messages(role);
+            int start = Messages.lastIndexOf(messages, Messages.USER) + 1;
+            boolean isLaterTurn =
+                    start > 2 && !Messages.lastText(messages.subList(0, start)).equals(question.strip());
+            if (PAIR.contains(role) && isLaterTurn) {
+                throw new BadRow(
+                        "column '%s' has turns after the prompt that the other completion lacks", row.column(role));
+            }
+            if (start == messages.size()) {
+                throw new BadRow("column '%s' ends with the user (must end with the assistant)", row.column(role));
+            }
+            byRole.put(role, messages.subList(start, messages.size()));
+            prompt = prompt.isEmpty() ? messages.subList(0, start) : prompt;
+        }
+        return prompt;
+    }
+
+    private boolean repeatsPrompt(String role) {
+        List<JsonNode> messages = messages(role);
+        return messages.size() > 1 && !Messages.is(messages.get(0), Messages.ASSISTANT);
+    }
+
+    /** Removes the messages that chosen and rejected both start with, and returns them. */
+    List<JsonNode> removeSharedPrompt() throws BadRow {
+        List<JsonNode> chosen = messages(RowTask.CHOSEN);
+        List<JsonNode> rejected = messages(RowTask.REJECTED);
+        int shared = sharedLength(chosen, rejected);
+        if (shared == 0) {
+            throw new BadRow(
+                    "columns '%s' and '%s' have different prompts (must be equal up to an assistant turn)",
+                    row.column(RowTask.CHOSEN), row.column(RowTask.REJECTED));
+        }
+        byRole.put(RowTask.CHOSEN, chosen.subList(shared, chosen.size()));
+        byRole.put(RowTask.REJECTED, rejected.subList(shared, rejected.size()));
+        return chosen.subList(0, shared);
+    }
+
+    /** Length of the longest common prefix after which both continue with the assistant. */
+    private static int sharedLength(List<JsonNode> chosen, List<JsonNode> rejected) {
+        int shared = 0;
+        for (int i = 1;
+                i < Math.min(chosen.size(), rejected.size())
+                        && Messages.areEqual(chosen.get(i - 1), rejected.get(i - 1));
+                i++) {
+            if (Messages.is(chosen.get(i), Messages.ASSISTANT) && Messages.is(rejected.get(i), Messages.ASSISTANT)) {
+                shared = i;
+            }
+        }
+        return shared;
+    }
+
+    /** Stores the text of each completion under its role, and its messages too if they hold more than that. */
+    void store(Map<String, String> extra) throws BadRow {
+        for (Map.Entry<String, List<JsonNode>> completion : byRole.entrySet()) {
+            String role = completion.getKey();
+            // The rest of a text after its implicit prompt may be a single blank.
+            String text = row.value(role).isTextual()
+                            && !Messages.isConversation(row.value(role))
+                            && completion.getValue().size() == 1
+                    ? completion.getValue().get(0).path(Messages.CONTENT).asText()
+                    : WholeReply.text(completion.getValue(), row.column(row.has(role) ? role : RowTask.MESSAGES));
+            extra.put(role, row.extracted(role, text));
+            WholeReply.keep(role, completion.getValue(), extra);
+        }
+    }
+}

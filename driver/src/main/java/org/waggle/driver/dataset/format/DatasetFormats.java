@@ -1,0 +1,63 @@
+package org.waggle.driver.dataset.format;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.task.RowTask;
+
+/** Recognises the format of a dataset from its schema. */
+public final class DatasetFormats {
+    /** The most specific first: it assigns its columns first, and the first match names the dataset. */
+    private static final List<DatasetFormat> KNOWN = List.of(
+            new OpenAiPreference(),
+            new UltraFeedback(),
+            new Stepwise(),
+            new MultipleChoice(),
+            new ShareGpt(),
+            new HhRlhf(),
+            new PairedPreference(),
+            new UnpairedPreference(),
+            new Alpaca(),
+            new Dolly(),
+            new PromptCompletion(),
+            new OpenAiChat(),
+            new LanguageModeling(),
+            new PromptOnly());
+
+    private DatasetFormats() {}
+
+    /**
+     * Returns the column of each role, as {@code task.columns} has it.
+     *
+     * @param path names the data in a message
+     * @throws RunException if no column can be the prompt
+     */
+    public static SortedMap<String, String> roles(Schema schema, String path) {
+        Roles roles = new Roles(schema, new TreeMap<>());
+        CommonColumns.assign(roles);
+        KNOWN.forEach(format -> format.assign(roles));
+        if (!roles.hasPrompt() && !roles.has(RowTask.CHOSEN)) {
+            throw RunException.input(
+                    "Cannot infer which column of data %s is the prompt: it has %s (set task.columns, such as {prompt: question, answer: answer}; in a table the names stand in the first line)",
+                    path, String.join(", ", schema.names()));
+        }
+        return roles.columns();
+    }
+
+    /** Returns the name of the format that the data have with these roles. */
+    public static String name(Schema schema, Map<String, String> columns) {
+        Roles roles = new Roles(schema, new TreeMap<>(columns));
+        boolean isConversational = roles.has(RowTask.MESSAGES)
+                || roles.sample(RowTask.CHOSEN).path(0).has(Messages.ROLE);
+        return KNOWN.stream()
+                        .filter(format -> format.matches(roles))
+                        .findFirst()
+                        .orElseThrow()
+                        .name()
+                + (isConversational ? ", conversational" : "")
+                + (roles.hasPrompt() ? "" : ", implicit prompt");
+    }
+}

@@ -1,0 +1,33 @@
+package org.waggle.driver.dataset.format;
+
+import org.waggle.executor.task.RowTask;
+
+/** Dolly, and reading comprehension in general: an optional {@code context} precedes the instruction in the prompt. */
+record Dolly() implements DatasetFormat {
+    @Override
+    public String name() {
+        return "Dolly";
+    }
+
+    @Override
+    public void assign(Roles roles) {
+        if (roles.has(RowTask.PROMPT)) {
+            roles.assign(
+                    RowTask.CONTEXT,
+                    "context",
+                    "contexts",
+                    "passage",
+                    "article",
+                    "paragraph",
+                    "document",
+                    "story",
+                    "premise",
+                    "history");
+        }
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return roles.isIn(RowTask.PROMPT, "instruction") && roles.has(RowTask.CONTEXT);
+    }
+}

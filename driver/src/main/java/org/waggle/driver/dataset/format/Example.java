@@ -1,0 +1,128 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** Separates the prompt of one row from its completions. Both are lists of messages; plain text is a single message. */
+final class Example {
+    private final RoleValues row;
+    private final Completions completions;
+    private List<JsonNode> prompt = List.of();
+    private boolean isConversation;
+    private boolean isContinuation;
+
+    Example(RoleValues row) throws BadRow {
+        this.row = row;
+        this.completions = new Completions(row);
+    }
+
+    List<JsonNode> prompt() {
+        return prompt;
+    }
+
+    boolean isConversation() {
+        return isConversation;
+    }
+
+    /** Whether the completions continue the prompt in mid-sentence, so that no template may come between them. */
+    boolean isContinuation() {
+        return isContinuation;
+    }
+
+    /** Reads a text prompt. Completions that repeat it may bring earlier turns, which are kept. */
+    void readText(boolean hasTemplate) throws BadRow {
+        String column = row.column(RowTask.PROMPT);
+        if (Values.present(row.json(), column).path(0).has(Messages.ROLE)) {
+            throw new BadRow("column '%s' is a conversation (must be named by columns.messages)", column);
+        }
+        boolean hasOnlyInput = Values.isEmpty(row.value(RowTask.PROMPT))
+                && !row.text(RowTask.INPUT).isEmpty();
+        String written = hasOnlyInput ? "" : Values.text(row.json(), column);
+        String text = row.extracted(RowTask.PROMPT, written);
+        prompt = List.of(Messages.message(Messages.USER, text));
+        List<JsonNode> repeated = completions.removePrompt(written);
+        List<JsonNode> turns =
+                hasTemplate && row.has(RowTask.CHOSEN) && !row.has(RowTask.CHAT) ? HhRlhf.turns(text) : List.of();
+        if (repeated.size() > 1
+                || (hasTemplate
+                        && !repeated.isEmpty()
+                        && !Messages.lastText(repeated).equals(written.strip()))) {
+            setConversation(repeated);
+        } else if (!turns.isEmpty() && Messages.lastText(turns).isEmpty()) {
+            setConversation(turns.subList(0, turns.size() - 1));
+            completions.strip();
+        }
+    }
+
+    /**
+     * Reads a conversation; a final assistant turn is its completion.
+     *
+     * @param needsCompletion whether to cut off turns after the last assistant turn, which have no loss
+     */
+    void readConversation(boolean needsCompletion) throws BadRow {
+        List<JsonNode> messages = Messages.of(row.json(), row.column(RowTask.MESSAGES))
+                .valueStream()
+                .toList();
+        boolean standsAlone = !row.has(RowTask.COMPLETION) && !row.has(RowTask.CHOSEN);
+        int last = Messages.lastIndexOf(messages, Messages.ASSISTANT);
+        boolean endsInCompletion = last == messages.size() - 1 || (standsAlone && needsCompletion && last > 0);
+        if (endsInCompletion && last == 0) {
+            throw new BadRow("the conversation has nothing but a reply");
+        }
+        List<JsonNode> own = endsInCompletion ? messages.subList(0, last) : messages;
+        List<JsonNode> repeated = completions.removePrompt(Messages.lastText(own));
+        if (endsInCompletion) {
+            if (!standsAlone && !completions.contain(messages.get(last)) && !Messages.endsWith(repeated, own)) {
+                throw new BadRow(
+                        "the conversation ends with the assistant (must end before the reply in another column)");
+            }
+            completions.skipIfEmptyPair();
+            completions.addFinalTurn(messages.get(last));
+        }
+        setConversation(merged(own, repeated));
+    }
+
+    private static List<JsonNode> merged(List<JsonNode> own, List<JsonNode> repeated) throws BadRow {
+        if (Messages.endsWith(own, repeated)) {
+            return own;
+        }
+        List<JsonNode> missing = own.stream()
+                .filter(message -> repeated.stream().noneMatch(other -> Messages.areEqual(message, other)))
+                .toList();
+        if (!missing.stream().allMatch(message -> Messages.is(message, Messages.SYSTEM))) {
+            throw new BadRow("the completions start with another conversation than the prompt");
+        }
+        return Stream.concat(missing.stream(), repeated.stream()).toList();
+    }
+
+    /** Reads a pair whose prompt is what both completions start with. */
+    void readImplicit(boolean hasTemplate) throws BadRow {
+        if (SharedBeginning.areTexts(row) && !(hasTemplate && completions.parseTranscripts())) {
+            SharedBeginning shared =
+                    SharedBeginning.of(row.json(), row.column(RowTask.CHOSEN), row.column(RowTask.REJECTED));
+            prompt = List.of(Messages.message(Messages.USER, shared.text()));
+            completions.setPair(shared.chosen(), shared.rejected());
+            isContinuation = true;
+            return;
+        }
+        setConversation(completions.removeSharedPrompt());
+    }
+
+    private void setConversation(List<JsonNode> messages) {
+        prompt = messages;
+        isConversation = true;
+    }
+
+    void storeCompletions(Map<String, String> extra) throws BadRow {
+        completions.store(extra);
+        if (isContinuation) {
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.CONTINUATION);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package org.waggle.driver.dataset.format;
+
+import org.waggle.executor.task.RowTask;
+
+/** TRL's language modeling type: plain {@code text}, or whole conversations . */
+record LanguageModeling() implements DatasetFormat {
+    @Override
+    public String name() {
+        return "language modeling";
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return RowTask.isPlainText(roles.columns())
+                || (roles.has(RowTask.MESSAGES) && !roles.isIn(RowTask.MESSAGES, "prompt"));
+    }
+}

@@ -1,0 +1,94 @@
+package org.waggle.driver.dataset.format;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.task.RowTask;
+
+/** Multiple-choice questions: the choices are in one column (MMLU, ARC, HellaSwag) or in one column each. */
+record MultipleChoice() implements DatasetFormat {
+    /** The group is the choice's label in the data. */
+    private static final Pattern CHOICE_COLUMN =
+            Pattern.compile("(?i)(?:(?:option|choice|answer|ending|sol|op)[ _-]?|(?=[a-j]))([a-j0-9])");
+
+    private static final Pattern DISTRACTOR = Pattern.compile("(?i)(?:distractor|incorrect[ _]answer)[ _]?([0-9])");
+
+    @Override
+    public String name() {
+        return "multiple choice";
+    }
+
+    @Override
+    public void assign(Roles roles) {
+        Optional<String> answer = Stream.of(
+                        "answerKey",
+                        "answer_idx",
+                        "answer_index",
+                        "answer",
+                        "correct_answer",
+                        "correct answer",
+                        "correct_option",
+                        "correct",
+                        "cop",
+                        "gold",
+                        "label",
+                        "mc1_targets.labels")
+                .flatMap(name -> roles.schema().find(name).or(() -> roles.free(name)).stream())
+                .findFirst()
+                .or(() -> Optional.ofNullable(roles.columns().get(RowTask.ANSWER)));
+        Map<String, String> choices = roles.free(
+                        "choices", "options", "endings", "answer_choices", "mc1_targets.choices", "question.choices")
+                .filter(column -> roles.schema().hasValues(column))
+                .map(column -> Map.of(RowTask.CHOICES, column))
+                .orElseGet(() -> answer.map(column -> choiceColumns(roles.schema(), column))
+                        .orElse(Map.of()));
+        if (choices.isEmpty() || roles.has(RowTask.MESSAGES)) {
+            return;
+        }
+
+        roles.free("question.stem").ifPresent(column -> roles.columns().put(RowTask.PROMPT, column));
+        roles.assign(RowTask.PROMPT, "question_stem", "ctx", "goal", "sentence", "startphrase");
+        if (roles.has(RowTask.PROMPT)) {
+            roles.columns().putAll(choices);
+            answer.ifPresent(column -> roles.columns().put(RowTask.ANSWER, column));
+        }
+    }
+
+    private static Map<String, String> choiceColumns(Schema schema, String answer) {
+        SortedMap<String, String> distractors = labelled(schema, DISTRACTOR);
+        if (!distractors.isEmpty()) {
+            distractors.put(RowTask.CHOICE + "correct", answer);
+            return distractors;
+        }
+        SortedMap<String, String> choices = labelled(schema, CHOICE_COLUMN);
+        // Columns a, b and c beside a numeric answer are more likely the operands of a calculation.
+        boolean areOperands = choices.values().stream()
+                        .anyMatch(name -> name.strip().length() == 1)
+                && (choices.size() < 3
+                        || (schema.isScalar(answer) && choices.values().stream().allMatch(schema::isScalar)));
+        return choices.size() < 2 || areOperands ? Map.of() : choices;
+    }
+
+    private static SortedMap<String, String> labelled(Schema schema, Pattern pattern) {
+        SortedMap<String, String> columns = new TreeMap<>();
+        for (String name : schema.names()) {
+            Matcher label = pattern.matcher(name.strip());
+            if (label.matches()) {
+                columns.put(RowTask.CHOICE + label.group(1).toLowerCase(Locale.ROOT), name);
+            }
+        }
+        return columns;
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return roles.columns().keySet().stream()
+                .anyMatch(role -> role.equals(RowTask.CHOICES) || role.startsWith(RowTask.CHOICE));
+    }
+}

@@ -1,0 +1,45 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.stream.Collectors;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * OpenAI's fine-tuning files: conversations in {@code messages}, with optional {@code tools}. Weights and tool calls
+ * are interpreted when a conversation is tokenized.
+ */
+record OpenAiChat() implements DatasetFormat {
+    @Override
+    public String name() {
+        return "language modeling (OpenAI messages)";
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return roles.isIn(RowTask.MESSAGES, "messages");
+    }
+
+    /** Converts the role developer and lists of text parts in place, for chat templates; refuses other media. */
+    static void convert(ObjectNode message, String column) throws BadRow {
+        if (message.path(Messages.ROLE).asText().equals("developer")) {
+            message.put(Messages.ROLE, Messages.SYSTEM);
+        }
+        if (!(message.path(Messages.CONTENT) instanceof ArrayNode parts)) {
+            return;
+        }
+        for (JsonNode part : parts) {
+            String type = part.path("type").asText();
+            if (type.matches("(input_)?(image|audio|video|file)(_url)?")) {
+                throw new BadRow("column '%s' has a message with a part of type %s (must be text)", column, type);
+            }
+        }
+        if (parts.valueStream().allMatch(part -> part.path("text").isTextual())) {
+            message.put(
+                    Messages.CONTENT,
+                    parts.valueStream().map(part -> part.path("text").asText()).collect(Collectors.joining()));
+        }
+    }
+}

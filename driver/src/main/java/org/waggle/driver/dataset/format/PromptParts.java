@@ -1,0 +1,91 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.data.Chat;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+
+/** Adds the optional parts of a row to its prompt: system message, history, context, input, choices and tools. */
+record PromptParts(RoleValues row, AnswerChoices choices) {
+    /** A part this long that the prompt already contains was copied there; a shorter match may be chance. */
+    private static final int QUOTED_CHARACTERS = 24;
+
+    /** Returns all messages of the prompt. */
+    ArrayNode around(List<JsonNode> prompt) throws BadRow {
+        ArrayNode messages = JsonNodeFactory.instance.arrayNode();
+        if (Messages.lastIndexOf(prompt, Messages.ASSISTANT) < 0) {
+            addHistory(messages);
+        }
+        messages.addAll(prompt);
+        if (row.has(RowTask.PROMPT) && messages.get(messages.size() - 1) instanceof ObjectNode last) {
+            last.put(Messages.CONTENT, extended(last.path(Messages.CONTENT).asText()));
+        }
+        String system = row.text(RowTask.SYSTEM);
+        if (!system.isEmpty() && !Messages.is(messages.get(0), Messages.SYSTEM)) {
+            messages.insert(0, Messages.message(Messages.SYSTEM, system));
+        } else if (!system.isEmpty() && messages.get(0) instanceof ObjectNode first) {
+            String own = first.path(Messages.CONTENT).asText("");
+            first.put(Messages.CONTENT, own.contains(system.strip()) ? own : (system + "\n\n" + own).strip());
+        }
+        return messages;
+    }
+
+    private String extended(String text) throws BadRow {
+        return Stream.of(part(RowTask.CONTEXT, text), text, part(RowTask.INPUT, text), choices.listing())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("\n\n"));
+    }
+
+    private String part(String role, String prompt) throws BadRow {
+        String part = row.text(role);
+        return part.equals(prompt) || (part.length() >= QUOTED_CHARACTERS && prompt.contains(part)) ? "" : part;
+    }
+
+    private void addHistory(ArrayNode messages) throws BadRow {
+        JsonNode history = row.value(RowTask.HISTORY);
+        if (Values.isEmpty(history)) {
+            return;
+        }
+        for (JsonNode turn : Messages.list(history, row.column(RowTask.HISTORY))) {
+            if (turn.isArray() && turn.size() == 2) {
+                messages.add(Messages.message(Messages.USER, Values.shown(turn.get(0))));
+                messages.add(Messages.message(Messages.ASSISTANT, Values.shown(turn.get(1))));
+            } else {
+                messages.add(Messages.converted(turn, row.column(RowTask.HISTORY)));
+            }
+        }
+    }
+
+    /** Returns the input of the chat template. An empty list of tools is kept: this text decides the row's split. */
+    Chat chat(ArrayNode messages) throws BadRow {
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
+        chat.set(RowTask.MESSAGES, messages);
+        JsonNode tools = row.value(RowTask.TOOLS);
+        if (tools.isContainerNode()
+                || !Set.of("", "null").contains(tools.asText().strip())) {
+            chat.set(RowTask.TOOLS, Messages.list(tools, row.column(RowTask.TOOLS)));
+        }
+        JsonNode variables = Values.parsed(row.value(RowTask.TEMPLATE_VARIABLES));
+        if (!variables.isObject() && !Values.isEmpty(variables)) {
+            throw new BadRow(
+                    "column '%s' is %s (must be an object)",
+                    row.column(RowTask.TEMPLATE_VARIABLES), Values.kind(variables));
+        }
+        variables.properties().stream()
+                .filter(variable -> !variable.getValue().isNull())
+                .forEach(variable -> chat.putIfAbsent(variable.getKey(), variable.getValue()));
+        return new Chat(chat.toString());
+    }
+
+    boolean hasTemplateInputs() throws BadRow {
+        return !Values.isEmpty(row.value(RowTask.TEMPLATE_VARIABLES)) || !Values.isEmpty(row.value(RowTask.TOOLS));
+    }
+}

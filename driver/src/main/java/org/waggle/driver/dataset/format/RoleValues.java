@@ -1,0 +1,48 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.stream.Collectors;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+
+/** A row whose values are looked up by role. */
+record RoleValues(RowTask settings, JsonNode json) {
+    boolean has(String role) {
+        return settings.columns().containsKey(role);
+    }
+
+    String column(String role) {
+        return settings.columns().getOrDefault(role, role);
+    }
+
+    /** Returns the value of a role; a missing node if it has no column, or the value is null or absent. */
+    JsonNode value(String role) throws BadRow {
+        return has(role)
+                ? Values.optional(json, column(role)).orElse(MissingNode.getInstance())
+                : MissingNode.getInstance();
+    }
+
+    /** Returns the value as text, a list as one paragraph for each item; empty if there is none. */
+    String text(String role) throws BadRow {
+        JsonNode value = value(role);
+        if (Values.isEmpty(value)) {
+            return "";
+        }
+        boolean isTexts = value.isArray() && value.valueStream().allMatch(JsonNode::isTextual);
+        return extracted(
+                role,
+                isTexts
+                        ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining("\n\n"))
+                        : Values.shown(value));
+    }
+
+    /** Applies the role's {@code extract} expression, if it has one. */
+    String extracted(String role, String text) throws BadRow {
+        return settings.extracted(role, text)
+                .orElseThrow(() -> new BadRow(
+                        "column '%s' has nothing like extract.%s: %s",
+                        column(role), role, settings.extract().getOrDefault(role, "")));
+    }
+}

@@ -1,0 +1,69 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+
+/** ShareGPT: conversations whose messages have {@code from} and {@code value}. */
+record ShareGpt() implements DatasetFormat {
+    private static final String FROM = "from";
+    private static final String VALUE = "value";
+
+    @Override
+    public String name() {
+        return "ShareGPT";
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return roles.sample(RowTask.MESSAGES).path(0).has(FROM);
+    }
+
+    /** Converts a ShareGPT message to role and content; returns any other message unchanged. */
+    static ObjectNode converted(ObjectNode message, String column) throws BadRow {
+        if (message.hasNonNull(Messages.ROLE) || !message.hasNonNull(FROM)) {
+            return message;
+        }
+        String speaker = message.path(FROM).asText().toLowerCase(Locale.ROOT);
+        ObjectNode converted = Messages.message(role(speaker, column), "");
+        if (speaker.equals("function_call")) {
+            JsonNode calls = Values.parsed(message.path(VALUE));
+            for (JsonNode call : calls.isArray() ? calls : List.of(calls)) {
+                if (!call.has("name")) {
+                    throw new BadRow(
+                            "column '%s' has a function_call that is not JSON with name and arguments", column);
+                }
+                converted
+                        .withArray("tool_calls")
+                        .addObject()
+                        .put("type", "function")
+                        .set("function", call);
+            }
+        } else {
+            converted.set(Messages.CONTENT, message.has(VALUE) ? message.get(VALUE) : message.get(Messages.CONTENT));
+        }
+        message.properties().stream()
+                .filter(field -> !Set.of(FROM, VALUE).contains(field.getKey())
+                        && !field.getValue().isNull())
+                .forEach(field -> converted.putIfAbsent(field.getKey(), field.getValue()));
+        return converted;
+    }
+
+    private static String role(String speaker, String column) throws BadRow {
+        return switch (speaker) {
+            case "human", "user" -> Messages.USER;
+            case "gpt", "chatgpt", "assistant", "bing", "bard", "bot", "model", "function_call" -> Messages.ASSISTANT;
+            case "system" -> Messages.SYSTEM;
+            case "observation", "tool", "function", "function_response" -> "tool";
+            default ->
+                throw new BadRow(
+                        "column '%s' has a message from '%s' (must be system, human, gpt, function_call or observation)",
+                        column, speaker);
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * UltraFeedback. The binarized form repeats the chosen conversation in {@code messages}, for SFT. The original has a
+ * list of rated {@code completions}, of which the best and the worst make the pair.
+ */
+record UltraFeedback() implements DatasetFormat {
+    private static final String RESPONSE = "response";
+    private static final List<String> SCORES = List.of("fine-grained_score", "overall_score", "score");
+
+    @Override
+    public String name() {
+        return "UltraFeedback";
+    }
+
+    @Override
+    public void assign(Roles roles) {
+        roles.free("completions")
+                .filter(column -> roles.schema().sample(column).path(0).has(RESPONSE))
+                .ifPresent(column -> {
+                    roles.columns().put(RowTask.CHOSEN, column);
+                    roles.columns().put(RowTask.REJECTED, column);
+                });
+    }
+
+    @Override
+    public boolean matches(Roles roles) {
+        return isRated(roles.columns())
+                || (roles.has(RowTask.CHOSEN) && roles.free("score_chosen").isPresent());
+    }
+
+    /** Whether both completions of a pair come from one column. */
+    static boolean isRated(Map<String, String> columns) {
+        return columns.containsKey(RowTask.CHOSEN)
+                && Objects.equals(columns.get(RowTask.CHOSEN), columns.get(RowTask.REJECTED));
+    }
+
+    /** Returns the best and the worst completion. */
+    static List<String> bestAndWorst(JsonNode row, String column) throws BadRow {
+        List<JsonNode> rated = Messages.list(Values.present(row, column), column)
+                .valueStream()
+                .filter(completion -> !Values.isEmpty(completion.path(RESPONSE)))
+                .toList();
+        String score = SCORES.stream()
+                .filter(name -> rated.stream()
+                        .allMatch(completion ->
+                                Schema.typed(completion.path(name)).isNumber()))
+                .findFirst()
+                .orElseThrow(() -> new BadRow(
+                        "column '%s' has a completion without a score (one of: %s)",
+                        column, String.join(", ", SCORES)));
+        Comparator<JsonNode> order =
+                Comparator.comparingDouble(completion -> completion.path(score).asDouble());
+        if (rated.isEmpty()) {
+            throw new NoPreference();
+        }
+        JsonNode best = Collections.max(rated, order);
+        JsonNode worst = Collections.min(rated, order);
+        if (order.compare(best, worst) == 0) {
+            throw new NoPreference();
+        }
+        return List.of(best.path(RESPONSE).asText(), worst.path(RESPONSE).asText());
+    }
+}

@@ -1,0 +1,136 @@
+package org.waggle.driver.dataset.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.waggle.executor.task.Labels;
+
+/** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
+public final class Schema {
+    private static final Pattern NUMBER =
+            Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
+    private static final int SAMPLE_CHARACTERS = 64;
+    /** An object may be a map whose keys differ in every row. */
+    private static final int MAX_NESTED_KEYS = 64;
+
+    private final ObjectNode samples = JsonNodeFactory.instance.objectNode();
+
+    /** Value types, from the narrowest to the most general. */
+    private enum Generality {
+        EMPTY,
+        LABEL,
+        NUMBER,
+        ANY
+    }
+
+    /** Merges a row, or the {@link #samples} of another schema, into this one and returns it. */
+    public Schema add(JsonNode row) {
+        merge(samples, row, Integer.MAX_VALUE);
+        return this;
+    }
+
+    private static void merge(ObjectNode known, JsonNode row, int maxKeys) {
+        for (Map.Entry<String, JsonNode> column : row.properties()) {
+            JsonNode sample = known.get(column.getKey());
+            JsonNode value = column.getValue();
+            if (sample instanceof ObjectNode nested) {
+                merge(nested, value, MAX_NESTED_KEYS);
+            } else if (sample == null ? known.size() < maxKeys : isMoreGeneral(value, sample)) {
+                known.set(column.getKey(), shortened(value));
+            }
+        }
+    }
+
+    private static boolean isMoreGeneral(JsonNode value, JsonNode sample) {
+        return generality(value).compareTo(generality(sample)) > 0;
+    }
+
+    private static Generality generality(JsonNode value) {
+        if (Values.isEmpty(value)) {
+            return Generality.EMPTY;
+        }
+        String text = value.asText();
+        if (value.isNumber() || NUMBER.matcher(text).matches()) {
+            return Math.abs(value.asDouble()) <= 1 ? Generality.LABEL : Generality.NUMBER;
+        }
+        return text.length() < SAMPLE_CHARACTERS && Labels.isWord(text) ? Generality.LABEL : Generality.ANY;
+    }
+
+    private static JsonNode shortened(JsonNode value) {
+        if (value.isObject()) {
+            ObjectNode nested = JsonNodeFactory.instance.objectNode();
+            merge(nested, value, MAX_NESTED_KEYS);
+            return nested;
+        }
+        if (value.isArray() && !value.isEmpty()) {
+            return JsonNodeFactory.instance.arrayNode().add(shortened(value.get(0)));
+        }
+        return value.asText().length() > SAMPLE_CHARACTERS
+                ? JsonNodeFactory.instance.textNode(value.asText().substring(0, SAMPLE_CHARACTERS))
+                : value;
+    }
+
+    /** Returns one sample value for each column. */
+    public JsonNode samples() {
+        return samples;
+    }
+
+    /** Returns the top-level column names, in order of first appearance. */
+    public List<String> names() {
+        return Values.names(samples);
+    }
+
+    /** Returns the first candidate that is a column, as the data spell it; case and surrounding blanks are ignored. */
+    public Optional<String> find(String... candidates) {
+        List<String> names = names();
+        return Stream.of(candidates)
+                .flatMap(candidate -> names.stream().filter(name -> name.strip().equalsIgnoreCase(candidate)))
+                .findFirst();
+    }
+
+    /** Returns the sample of a column or of a path into one; a missing node if there is none or it is ambiguous. */
+    public JsonNode sample(String path) {
+        try {
+            return ColumnPath.value(samples, path);
+        } catch (BadRow e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Whether some row has a non-empty value at a path. */
+    public boolean hasValues(String path) {
+        return !Values.isEmpty(sample(path));
+    }
+
+    /** Whether a column holds lists, also as JSON text. */
+    public boolean isList(String path) {
+        return sample(path).isArray() || Values.startsLikeList(sample(path));
+    }
+
+    /** Whether every value of a column is a boolean, a word such as "good", or a number in [-1, 1]. */
+    public boolean isLabel(String path) {
+        return generality(sample(path)) == Generality.LABEL;
+    }
+
+    /** Whether a column holds only numbers and labels, also where they are written as text. */
+    public boolean isScalar(String path) {
+        return generality(sample(path)) != Generality.ANY;
+    }
+
+    /** Returns the number or boolean that a CSV cell spells; any other value unchanged. */
+    public static JsonNode typed(JsonNode cell) {
+        String text = cell.asText();
+        if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+            return JsonNodeFactory.instance.booleanNode(Boolean.parseBoolean(text));
+        }
+        return NUMBER.matcher(text).matches() ? DecimalNode.valueOf(new BigDecimal(text)) : cell;
+    }
+}

@@ -1,0 +1,57 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.waggle.common.failure.OneLine;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.ReservedValues;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/** Describes the format of a dataset and the role of each of its columns. */
+record ColumnSummary(RowTask settings, Needs needs, Schema schema) {
+    List<String> lines() {
+        Set<String> passedOn = Set.copyOf(sourceColumns().names());
+        Map<String, List<String>> roles = new TreeMap<>();
+        schema.names().forEach(name -> roles.put(name, new ArrayList<>()));
+        settings.columns()
+                .forEach((role, path) -> step(path)
+                        .ifPresent(step -> roles.computeIfAbsent(step.column(), name -> new ArrayList<>())
+                                .add(step.rest().isEmpty() ? role : role + " from " + step.rest())));
+        String columns = roles.entrySet().stream()
+                .map(column -> "%s (%s)"
+                        .formatted(
+                                OneLine.of(column.getKey()),
+                                column.getValue().isEmpty()
+                                        ? (passedOn.contains(column.getKey()) ? "passed to the reward" : "unused")
+                                        : String.join(", ", column.getValue())))
+                .collect(Collectors.joining(", "));
+        return List.of("format: " + DatasetFormats.name(schema, settings.columns()), "columns: " + columns);
+    }
+
+    /** Rows that spell a column differently make it ambiguous in the merged schema. */
+    private Optional<ColumnPath.Step> step(String path) {
+        try {
+            return ColumnPath.step(schema.names(), path);
+        } catch (BadRow e) {
+            return Optional.of(new ColumnPath.Step(path, ""));
+        }
+    }
+
+    SourceColumns sourceColumns() {
+        List<String> names = new ReservedValues(settings, needs).sourceColumns(schema.names());
+        boolean isCsv = settings instanceof Dataset files && files.format() == DataFormat.CSV;
+        return new SourceColumns(
+                names, isCsv ? names.stream().filter(schema::isScalar).toList() : List.of());
+    }
+}

@@ -1,0 +1,32 @@
+package org.waggle.driver.dataset.snapshot;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * Completes the source columns of a problem with what only the whole dataset shows.
+ *
+ * @param names the columns that rewards receive; a row that lacks one gets null
+ * @param typed the CSV columns whose cells are all numbers or booleans
+ */
+public record SourceColumns(List<String> names, List<String> typed) implements Serializable {
+    /** No reward receives source columns. */
+    public static final SourceColumns NONE = new SourceColumns(List.of(), List.of());
+
+    Problem completed(Problem problem) {
+        if (!(ReservedExtra.json(problem, ReservedExtra.COLUMNS) instanceof ObjectNode columns)) {
+            return problem;
+        }
+        names.forEach(name -> columns.putIfAbsent(name, columns.nullNode()));
+        typed.forEach(name -> columns.set(name, Schema.typed(columns.path(name))));
+        Map<String, String> extra = new TreeMap<>(problem.extra());
+        extra.put(ReservedExtra.COLUMNS, columns.toString());
+        return new Problem(problem.id(), problem.prompt(), problem.chat(), problem.answer(), extra);
+    }
+}

@@ -1,0 +1,26 @@
+package org.waggle.driver.dataset.source;
+
+import org.apache.hadoop.fs.FileStatus;
+
+/**
+ * A file below a dataset's path, and what it is for.
+ *
+ * @param name its path relative to the dataset's folder
+ * @param use what it is read for, unless the recipe sets another held-out split
+ * @param note its split, such as "test split", or why it is skipped; empty for a file that belongs to no split
+ */
+record DataFile(FileStatus status, String name, Use use, String note) {
+    /** What a file is read for. */
+    enum Use {
+        TRAIN,
+        HELD_OUT,
+        /** Data of another split or configuration. */
+        OTHER_SPLIT,
+        /** Metadata, or a file of another type. */
+        NO_DATA
+    }
+
+    DataFile as(Use other, String why) {
+        return new DataFile(status, name, other, why);
+    }
+}

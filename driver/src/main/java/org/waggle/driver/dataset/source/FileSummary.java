@@ -1,0 +1,81 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.HeldOut;
+
+/** Lists which files of a dataset are trained on, held out and skipped. */
+public final class FileSummary {
+    private static final int NAMES_SHOWN = 4;
+
+    private FileSummary() {}
+
+    /** Returns one line for each group of files with the same use and split. */
+    public static List<String> lines(Storage storage, Dataset settings, Origin train, Optional<Origin> heldOut) {
+        DataFiles finder = new DataFiles(storage, settings.format());
+        Map<String, DataFile> files = new LinkedHashMap<>();
+        finder.list(settings.path()).forEach(file -> files.put(uri(file), file));
+        if (settings.heldOut() instanceof HeldOut.Files other) {
+            finder.list(other.path()).forEach(file -> files.putIfAbsent(uri(file), file));
+        }
+        List<DataFile> evaluated = heldOut.map(origin -> remove(files, origin)).orElse(List.of());
+        List<DataFile> trained = remove(files, train);
+        List<String> lines = new ArrayList<>(grouped(
+                "train files", trained.stream().map(FileSummary::withWarning).toList()));
+        lines.addAll(grouped("held-out files", evaluated));
+        lines.addAll(grouped(
+                "skipped files",
+                files.values().stream().map(FileSummary::withReason).toList()));
+        return lines;
+    }
+
+    /** A file or a pattern is taken as given, even if it matches a test split. */
+    private static DataFile withWarning(DataFile file) {
+        boolean looksHeldOut = SplitName.of(file.name())
+                .kind()
+                .filter(kind -> kind != SplitName.Kind.TRAIN)
+                .isPresent();
+        return looksHeldOut && file.note().isEmpty()
+                ? file.as(file.use(), "named like a held-out split, but task.path selects it")
+                : file;
+    }
+
+    private static DataFile withReason(DataFile file) {
+        if (file.use() == DataFile.Use.TRAIN) {
+            return file.as(file.use(), "not selected for this run");
+        }
+        return file.note().isEmpty() ? file.as(file.use(), "not in the train split") : file;
+    }
+
+    private static List<DataFile> remove(Map<String, DataFile> files, Origin origin) {
+        return origin.files().stream()
+                .map(file -> files.remove(file.path()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static String uri(DataFile file) {
+        return file.status().getPath().toString();
+    }
+
+    private static List<String> grouped(String title, List<DataFile> files) {
+        Map<String, List<String>> groups = new TreeMap<>();
+        files.forEach(file ->
+                groups.computeIfAbsent(file.note(), note -> new ArrayList<>()).add(file.name()));
+        List<String> lines = new ArrayList<>();
+        groups.forEach((note, names) -> lines.add("%s: %s%s%s"
+                .formatted(
+                        title,
+                        String.join(", ", names.subList(0, Math.min(NAMES_SHOWN, names.size()))),
+                        names.size() > NAMES_SHOWN ? " and %,d more".formatted(names.size() - NAMES_SHOWN) : "",
+                        note.isEmpty() ? "" : " (" + note + ")")));
+        return lines;
+    }
+}

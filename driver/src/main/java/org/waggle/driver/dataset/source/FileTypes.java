@@ -1,0 +1,73 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+
+/** Infers the file type of a dataset from the names of its files. */
+final class FileTypes {
+    private static final Pattern WORKBOOK = Pattern.compile("(?is).*\\.(xls[xmb]?|ods|numbers)");
+    private static final Pattern ARCHIVE = Pattern.compile("(?is).*\\.(zip|tar|tar\\.\\w+|tgz|7z|rar)");
+
+    private FileTypes() {}
+
+    private record Candidate(DataFormat format, List<DataFile> files) {
+        long bytes() {
+            return files.stream().mapToLong(file -> file.status().getLen()).sum();
+        }
+
+        /** Small .json files beside data of another type usually describe those data. */
+        boolean describes(Candidate other) {
+            return other.format != DataFormat.TEXT
+                    && bytes() < other.bytes()
+                    && files.stream().allMatch(file -> file.name().endsWith(".json"));
+        }
+    }
+
+    /**
+     * Returns the type that has a train split, else the first type that has files.
+     *
+     * @throws RunException if no file has a known ending
+     */
+    static DataFormat of(Storage storage, String path) {
+        List<Candidate> candidates = Stream.of(DataFormat.values())
+                .map(format -> new Candidate(
+                        format,
+                        new DataFiles(storage, format)
+                                .list(path).stream()
+                                        .filter(file -> file.use() != DataFile.Use.NO_DATA && format.fits(file.name()))
+                                        .toList()))
+                .filter(candidate -> !candidate.files().isEmpty())
+                .toList();
+        return candidates.stream()
+                .min(Comparator.comparing((Candidate each) -> !DataFiles.hasTrainSplit(each.files()))
+                        .thenComparing(each -> candidates.stream().anyMatch(each::describes))
+                        .thenComparing(Candidate::format))
+                .orElseThrow(() -> unknown(storage, path))
+                .format();
+    }
+
+    private static RunException unknown(Storage storage, String path) {
+        for (DataFile file : new DataFiles(storage, DataFormat.TEXT).list(path)) {
+            String shown = Storage.shown(file.status().getPath());
+            if (WORKBOOK.matcher(file.name()).matches()) {
+                return RunException.input(
+                        "Cannot read data %s: it is a workbook (save the sheet as CSV in UTF-8)", shown);
+            }
+            if (ARCHIVE.matcher(file.name()).matches()) {
+                return RunException.input("Cannot read data %s: it is an archive (unpack it)", shown);
+            }
+        }
+        return RunException.input(
+                "Cannot infer the file type of data %s: no name ends in %s (set task.format to jsonl, parquet, csv, arrow or text)",
+                path,
+                Stream.of(DataFormat.values())
+                        .flatMap(format -> format.endings().stream())
+                        .collect(Collectors.joining(", ")));
+    }
+}

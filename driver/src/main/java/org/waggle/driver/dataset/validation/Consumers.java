@@ -1,0 +1,92 @@
+package org.waggle.driver.dataset.validation;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Reward;
+
+/**
+ * The parts of a recipe that will read a dataset's problems, so that each row can be validated before the run starts.
+ *
+ * @param phases the phases that train on the rows
+ * @param train what reads the training split
+ * @param heldOut what reads the held-out split
+ * @param takeSourceColumns whether a reward receives all columns of a row
+ */
+public record Consumers(List<PhaseRecipe> phases, OfSplit train, OfSplit heldOut, boolean takeSourceColumns)
+        implements Serializable {
+    /** Nothing reads the problems as they are. */
+    public static final Consumers NONE = new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false);
+
+    /**
+     * What reads one split.
+     *
+     * @param rewards the rewards that score it, by name
+     * @param sampledTokens the longest completion that is sampled for it; 0 if none is
+     */
+    public record OfSplit(SortedMap<String, Reward> rewards, int sampledTokens) implements Serializable {
+        static final OfSplit NONE = new OfSplit(new TreeMap<>(), 0);
+    }
+
+    static Consumers of(Recipe recipe, List<PhaseRecipe> phases) {
+        SortedMap<String, Reward> rewards = new TreeMap<>();
+        phases.stream()
+                .filter(phase -> phase.signals().contains(TrainingSignal.REWARDS))
+                .forEach(phase -> rewards.putAll(recipe.of(phase).rewards()));
+        OfSplit train = new OfSplit(
+                rewards,
+                longest(phases.stream()
+                        .filter(phase -> phase.hasOwnTask() || recipe.trained().equals(recipe.model(phase.model())))
+                        .flatMap(phase -> phase.sampling().stream())));
+        OfSplit heldOut = recipe.evaluators().isEmpty() || phases.stream().anyMatch(PhaseRecipe::hasOwnTask)
+                ? OfSplit.NONE
+                : new OfSplit(
+                        new TreeMap<>(recipe.rewards()),
+                        longest(recipe.evaluators().values().stream().map(Evaluator::sampling)));
+        boolean takeSourceColumns = Stream.of(
+                        Stream.of(recipe.rewards()),
+                        phases.stream().map(PhaseRecipe::rewards),
+                        recipe.nodes().values().stream().map(NodeRecipe::rewards))
+                .flatMap(all -> all)
+                .anyMatch(Consumers::anyTakesSourceColumns);
+        Consumers all = new Consumers(phases, train, heldOut, takeSourceColumns);
+        // Each node may pair its own task with its own rewards.
+        return recipe.nodes().isEmpty() ? all : all.withoutRewards();
+    }
+
+    static Consumers of(Map<String, Reward> rewards) {
+        OfSplit scored = new OfSplit(new TreeMap<>(rewards), 0);
+        return new Consumers(List.of(), scored, scored, anyTakesSourceColumns(rewards));
+    }
+
+    /** For rows that the rewards do not receive as they are. */
+    Consumers withoutRewards() {
+        return new Consumers(
+                phases,
+                new OfSplit(new TreeMap<>(), train.sampledTokens),
+                new OfSplit(new TreeMap<>(), heldOut.sampledTokens),
+                takeSourceColumns);
+    }
+
+    private static boolean anyTakesSourceColumns(Map<String, Reward> rewards) {
+        return rewards.values().stream().anyMatch(Reward::takesSourceColumns);
+    }
+
+    private static int longest(Stream<SamplingSettings> settings) {
+        return settings.mapToInt(SamplingSettings::maxTokens).max().orElse(0);
+    }
+
+    /** Whether a phase trains the model to reproduce the rows' completions. */
+    boolean imitate() {
+        return phases.stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.DEMONSTRATIONS));
+    }
+}

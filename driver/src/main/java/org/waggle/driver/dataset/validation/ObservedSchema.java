@@ -1,0 +1,51 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
+import java.util.List;
+import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.util.CollectionAccumulator;
+import org.apache.spark.util.TaskCompletionListener;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.schema.Values;
+
+/**
+ * Collects the schema of all rows while they are examined, which saves a pass over the data. Merging is idempotent and
+ * done in sorted order, so task retries and the order of arrival do not change the result.
+ *
+ * @param partitions the samples of each partition's schema, as JSON
+ */
+public record ObservedSchema(CollectionAccumulator<String> partitions) implements Serializable {
+    /** Returns an empty one. */
+    public static ObservedSchema on(JavaSparkContext spark) {
+        return new ObservedSchema(spark.sc().collectionAccumulator());
+    }
+
+    /** Adds columns whose values may not be decoded. */
+    public void declare(List<String> names) {
+        ObjectNode columns = JsonNodeFactory.instance.objectNode();
+        names.forEach(columns::putNull);
+        partitions.add(columns.toString());
+    }
+
+    /** Returns a schema for the running task's rows, which is collected when the task ends. */
+    Schema ofTask() {
+        Schema schema = new Schema();
+        TaskContext.get().addTaskCompletionListener((TaskCompletionListener)
+                context -> partitions.add(schema.samples().toString()));
+        return schema;
+    }
+
+    /** Returns the merged schema; call it on the driver after the job. */
+    public Schema merged() {
+        Schema schema = new Schema();
+        partitions.value().stream()
+                .sorted()
+                .map(JsonNodeFactory.instance::textNode)
+                .map(Values::parsed)
+                .forEach(schema::add);
+        return schema;
+    }
+}

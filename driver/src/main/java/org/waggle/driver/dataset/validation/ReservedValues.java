@@ -1,0 +1,51 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Messages;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** Adds the {@link ReservedExtra} values that depend on how the recipe uses a row. */
+public record ReservedValues(RowTask settings, Needs needs) {
+    private static final List<String> OWN_ARGUMENTS = List.of(RowTask.MESSAGES, RowTask.CHOSEN, RowTask.REJECTED);
+
+    Problem added(JsonNode row, Problem problem, boolean hasTemplate) {
+        Map<String, String> extra = new TreeMap<>(problem.extra());
+        if (needs.reply() && RowTask.isPlainText(settings.columns())) {
+            extra.put(RowTask.COMPLETION, "");
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.WHOLE_TEXT);
+        }
+        boolean isWholeConversation = settings.columns().containsKey(RowTask.MESSAGES)
+                && !settings.columns().containsKey(RowTask.COMPLETION)
+                && extra.containsKey(RowTask.COMPLETION);
+        if (needs.reply() && !isWholeConversation && Messages.hasAssistantTurn(problem.chat())) {
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.COMPLETION_ONLY);
+        }
+        if (settings.hasPreferences() && (hasTemplate || !problem.chat().isEmpty())) {
+            extra.put(ReservedExtra.TEMPLATE_TAIL, "true");
+        }
+        if (needs.consumers().takeSourceColumns()) {
+            ObjectNode columns = JsonNodeFactory.instance.objectNode();
+            sourceColumns(Values.names(row)).forEach(name -> columns.set(name, row.get(name)));
+            extra.put(ReservedExtra.COLUMNS, columns.toString());
+        }
+        return new Problem(problem.id(), problem.prompt(), problem.chat(), problem.answer(), extra);
+    }
+
+    /** Returns those of a dataset's columns that rewards receive under their own names, sorted. */
+    public List<String> sourceColumns(List<String> names) {
+        return names.stream()
+                .filter(name -> needs.consumers().takeSourceColumns() && !name.equals(RowTask.PROMPT))
+                .filter(name ->
+                        OWN_ARGUMENTS.stream().map(settings.columns()::get).noneMatch(name::equals))
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,224 @@
+package org.waggle.driver.dataset.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.Settings;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Schema;
+
+/** Rows are JSON with single quotes; S(x), U(x) and A(x) are messages, and ~ is a line break. */
+class DatasetFormatsTest {
+    private static JsonNode row(String text) throws IOException {
+        return new ObjectMapper()
+                .readTree(text.replaceAll("S\\((.*?)\\)", "{'role':'system','content':'$1'}")
+                        .replaceAll("U\\((.*?)\\)", "{'role':'user','content':'$1'}")
+                        .replaceAll("A\\((.*?)\\)", "{'role':'assistant','content':'$1'}")
+                        .replace("~", "\\n")
+                        .replace('\'', '"'));
+    }
+
+    private static Map<String, String> roles(JsonNode row) {
+        return DatasetFormats.roles(new Schema().add(row), "data");
+    }
+
+    private static Problem problem(JsonNode row) throws BadRow {
+        return new RowProblem(Settings.of(roles(row)), true, true).of(row);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'text':'t'} | language modeling | t | {}
+        {'prompt':'q'} | prompt-only | q | {}
+        {'prompt':[S(s),U(q)]} | prompt-only, conversational | [S(s),U(q)] | {}
+        {'messages':[S(s),U(q),A(a),U(r),A(b),U(thanks)]} | language modeling (OpenAI messages), conversational | [S(s),U(q),A(a),U(r)] | {completion=b}
+        {'messages':[{'role':'developer','content':[{'type':'text','text':'s'}]},U(q),A(a)]} | language modeling (OpenAI messages), conversational | [S(s),U(q)] | {completion=a}
+        {'input':'q','output':7} | prompt-completion | q | {completion=7}
+        {'system_prompt':'s','question':'q','response':'a'} | prompt-completion | [S(s),U(q)] | {completion=a, system=s}
+        {'prompt':[U(q),A(a),U(r)],'completion':[A(b)]} | prompt-completion, conversational | [U(q),A(a),U(r)] | {completion=b}
+        {'prompt':'q','response':'a','messages':[S(s),U(q),A(a)]} | prompt-completion, conversational | [S(s),U(q)] | {completion=a}
+        {'system':'s','question':'q','chosen':'a','rejected':'b'} | preference | [S(s),U(q)] | {chosen=a, rejected=b, system=s}
+        {'prompt':'r','chosen':[S(s),U(q),A(a),U(r),A(b)],'rejected':[S(s),U(q),A(a),U(r),A(c)]} | preference, conversational | [S(s),U(q),A(a),U(r)] | {chosen=b, rejected=c}
+        {'prompt':[U(q)],'chosen':[S(s),U(q),A(a)],'rejected':[S(s),U(q),A(b)]} | preference, conversational | [S(s),U(q)] | {chosen=a, rejected=b}
+        {'chosen':'It is blue','rejected':'It is red'} | preference, implicit prompt | It is | {chosen= blue, rejected= red, trained-part=continuation}
+        {'prompt':'q','completion':'a','label':false} | unpaired preference | q | {completion=a, label=false}
+        {'prompt':'q','completion':'a','label':'poetry'} | prompt-completion | q | {completion=a}
+        {'prompt':'q','completions':['a','b'],'labels':[true,false]} | stepwise supervision | q | {completion=a~b, completion-steps=["a","b"], label=[true,false]}
+        {'input':{'messages':[S(s),U(q)]},'preferred_output':[A(a)],'non_preferred_output':[A(b)]} | OpenAI preference, conversational | [S(s),U(q)] | {chosen=a, rejected=b}
+        {'instruction':'q','input':'i','output':'a','text':'all'} | Alpaca | q~~i | {completion=a}
+        {'instruction':'r','input':'','output':'b','history':[['q','a']]} | Alpaca | [U(q),A(a),U(r)] | {completion=b}
+        {'instruction':'q','context':'c','response':'a','category':'qa'} | Dolly | c~~q | {completion=a}
+        {'conversations':[{'from':'system','value':'s'},{'from':'human','value':'q'},{'from':'gpt','value':'a'}]} | ShareGPT, conversational | [S(s),U(q)] | {completion=a}
+        {'conversations':[{'from':'human','value':'q'}],'chosen':{'from':'gpt','value':'a'},'rejected':{'from':'gpt','value':'b'}} | ShareGPT, conversational | [U(q)] | {chosen=a, rejected=b}
+        {'chosen':'~~Human: q~~Assistant: a~~Human: r~~Assistant: that','rejected':'~~Human: q~~Assistant: a~~Human: r~~Assistant: this'} | hh-rlhf, implicit prompt | [U(q),A(a),U(r)] | {chosen=that, rejected=this}
+        {'prompt':'~~Human: q~~Assistant:','chosen':' a','rejected':' b'} | hh-rlhf | [U(q)] | {chosen=a, rejected=b}
+        {'prompt':'q','chosen':[U(q),A(a)],'rejected':[U(q),A(b)],'messages':[U(q),A(a)],'score_chosen':8} | UltraFeedback, conversational | [U(q)] | {chosen=a, completion=a, rejected=b}
+        {'instruction':'q','completions':[{'response':'m','overall_score':5},{'response':'b','overall_score':2},{'response':'a','overall_score':9}]} | UltraFeedback | q | {chosen=a, rejected=b}
+        """)
+    void eachFormatIsRecognisedAndConverted(String text, String format, String prompt, String extra) throws Exception {
+        JsonNode row = row(text);
+        Problem problem = problem(row);
+
+        assertThat(DatasetFormats.name(new Schema().add(row), roles(row))).isEqualTo(format);
+        assertThat(
+                        problem.chat().isEmpty()
+                                ? problem.prompt().replace('\n', '~')
+                                : problem.chat().json())
+                .isEqualTo(
+                        prompt.startsWith("[")
+                                ? row("{'messages':" + prompt + "}").toString()
+                                : prompt);
+        assertThat(problem.extra().toString().replace('\n', '~')).isEqualTo(extra);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'question':'q','choices':['oak','tin','ash'],'answer':1}",
+                "{'question':'q','options':['oak','tin','ash'],'answer':'tin'}",
+                "{'question':'q','options':['A)oak','B)tin','C)ash'],'correct':'B'}",
+                "{'question':'q','options':{'A':'oak','B':'tin','C':'ash'},'answer':'tin','answer_idx':'B'}",
+                "{'question':'q','choices':{'text':['oak','tin','ash'],'label':['1','2','3']},'answerKey':'2'}",
+                "{'question':{'stem':'q','choices':[{'text':'oak','label':'A'},{'text':'tin','label':'B'},{'text':'ash','label':'C'}]},'answerKey':'B'}",
+                "{'ctx':'q','endings':['oak','tin','ash'],'label':'1'}",
+                "{'Question':'q','A':'oak','B':'tin','C':'ash','D':null,'Answer':'b'}",
+                "{'sentence':'q','option1':'oak','option2':'tin','option3':'ash','answer':'2'}",
+                "{'goal':'q','sol1':'oak','sol2':'tin','sol3':'ash','label':1}",
+                "{'question':'q','opa':'oak','opb':'tin','opc':'ash','cop':1}",
+                "{'question':'q','mc1_targets':{'choices':['oak','tin','ash'],'labels':[0,1,0]}}"
+            })
+    void everyLayoutOfMultipleChoiceGivesTheSameProblem(String text) throws Exception {
+        Problem problem = problem(row(text));
+
+        assertThat(problem.prompt())
+                .isEqualTo("q\n\nA. oak\nB. tin\nC. ash\n\nAnswer with the letter of the correct choice.");
+        assertThat(problem.answer()).isEqualTo("B");
+    }
+
+    @Test
+    void aCorrectAnswerBesideDistractorsGetsEveryLetter() throws Exception {
+        Set<String> letters = new TreeSet<>();
+        for (int i = 0; i < 20; i++) {
+            Problem problem = problem(row(
+                    "{'question':'q%d','correct_answer':'tin','distractor1':'oak','distractor2':'ash'}".formatted(i)));
+            assertThat(problem.prompt()).contains(problem.answer() + ". tin");
+            letters.add(problem.answer());
+        }
+        assertThat(letters).containsExactly("A", "B", "C");
+    }
+
+    @Test
+    void operandsAreNoChoices() throws Exception {
+        assertThat(roles(row("{'question':'1+2+3=','a':1,'b':2,'c':3,'answer':6}")))
+                .containsOnlyKeys("prompt", "answer");
+    }
+
+    @Test
+    void weightsToolCallsAndSeveralTurnsOfACompletionAreKept() throws Exception {
+        String turns = "{'role':'assistant','tool_calls':[{'name':'f'}]},{'role':'tool','content':'1'},A(a)";
+        Problem pair = problem(row("{'chosen':[U(q)," + turns + "],'rejected':[U(q),A(b)],'tools':[{'name':'f'}]}"));
+
+        assertThat(pair.extra())
+                .containsEntry("whole-chosen", row("[" + turns + "]").toString());
+        assertThat(pair.chat().json()).contains("\"tools\"");
+        assertThat(problem(row("{'messages':[U(q),{'role':'assistant','content':'a','weight':0}]}"))
+                        .extra()
+                        .get("whole-reply"))
+                .contains("\"weight\":0");
+    }
+
+    @Test
+    void withoutATemplateTheSystemMessagePrecedesThePrompt() throws Exception {
+        JsonNode row = row("{'system':'s','prompt':'q'}");
+        Problem problem = new RowProblem(Settings.of(roles(row)), false, false).of(row);
+
+        assertThat(problem.prompt()).isEqualTo("s\n\nq");
+        assertThat(problem.chat().isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {'question':'q','choices':['a','b'],'answer':2} | column 'answer' is '2' (must be the letter, the text or the index from 0
+        {'conversations':[{'from':'narrator','value':'q'}]} | column 'conversations' has a message from 'narrator'
+        {'messages':[{'role':'user','content':[{'type':'image_url'}]}]} | column 'messages' has a message with a part of type image_url
+        {'chosen':'Human: q~~Assistant: a','rejected':'Human: q~~Assistant: '} | the pair is tied, or one completion is empty
+        {'prompt':[U(x)],'chosen':[U(q),A(a)],'rejected':[U(q),A(b)]} | the completions start with another conversation
+        """)
+    void unusableRowsNameTheCause(String text, String reason) {
+        assertThat(catchThrowableOfType(BadRow.class, () -> problem(row(text))).reason())
+                .startsWith(reason);
+    }
+
+    @Test
+    void transcriptsRoundTrip() {
+        List<String> texts = List.of("a", "two\n\nparagraphs", "Human: inline", "x\nAssistant: y", "日本", "");
+        for (int trial = 0; trial < 300; trial++) {
+            Seed seed = new Seed(trial);
+            List<JsonNode> turns = new ArrayList<>();
+            StringBuilder transcript = new StringBuilder();
+            for (int i = 0; i < 2 + 2 * seed.below(4); i++) {
+                String text = pick(texts, seed.at(i));
+                turns.add(Messages.message(i % 2 == 0 ? "user" : "assistant", text));
+                transcript
+                        .append(i % 2 == 0 ? "\n\nHuman: " : "\n\nAssistant: ")
+                        .append(text);
+            }
+            assertThat(HhRlhf.turns(transcript.toString())).isEqualTo(turns);
+        }
+    }
+
+    @Test
+    void anyRowBecomesAProblemOrIsRefusedWithAReason() throws Exception {
+        List<String> names = List.of(
+                ("prompt question messages chosen rejected chosen rejected completion completions labels label input"
+                                + " context history system tools choices answer option1 option2 chat chat_template_kwargs")
+                        .split(" "));
+        List<JsonNode> values =
+                row("[null,'',' ','x','x y',1,true,[],{},[null],['a','b'],[[1,2]],[{}],U(q),A(a),[U(q)],[A(a)],[S(s),A(a)],"
+                                + "[U(q),A(a)],[U(q),A(b),U(r)],[{'role':'user'}],[{'from':'gpt'}],[{'response':'a'}],'Human: q~~Assistant: a']")
+                        .valueStream()
+                        .toList();
+        int problems = 0;
+        for (int trial = 0; trial < 6000; trial++) {
+            Seed seed = new Seed(trial);
+            ObjectNode row = JsonNodeFactory.instance.objectNode();
+            IntStream.range(0, 5)
+                    .forEach(i -> row.set(
+                            pick(names, seed.at(i)),
+                            pick(values, seed.at("value").at(i))));
+            JsonNode before = row.deepCopy();
+            try {
+                assertThat(problem(row).id()).hasSize(16);
+                problems++;
+            } catch (BadRow e) {
+                assertThat(e.reason()).isNotBlank();
+            } catch (RunException e) {
+                assertThat(e).hasMessageStartingWith("Cannot infer which column");
+            }
+            assertThat(row).isEqualTo(before);
+        }
+        assertThat(problems).isGreaterThan(150);
+    }
+
+    private static <T> T pick(List<T> items, Seed seed) {
+        return items.get((int) seed.below(items.size()));
+    }
+}
