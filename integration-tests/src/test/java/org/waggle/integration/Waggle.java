@@ -34,6 +34,7 @@ final class Waggle {
 
     /** Runs a command. */
     static Outcome run(String... arguments) {
+        SharedSpark.prepareFor(List.of(arguments));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream oldOut = System.out;

@@ -3,6 +3,8 @@ package org.waggle.driver.spark;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -12,6 +14,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import scala.Tuple2;
 
 /** Opens Spark with what a command needs; what the user sets by {@code --conf} or spark-submit wins. */
 public final class SparkSessions {
@@ -65,6 +68,7 @@ public final class SparkSessions {
             // As in Storage: Hadoop's cache may hand a run the file system that Spark has opened.
             Map.entry("spark.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort", "true"));
 
+    private static final Pattern RESOURCE_REQUEST = Pattern.compile("spark\\.(\\w+\\.resource\\..*|task\\.cpus)");
     private static final String UI_PORT = "spark.ui.port";
     private static final int FIRST_PORT = 1024;
     private static final int LAST_PORT = 65535;
@@ -72,7 +76,8 @@ public final class SparkSessions {
     private SparkSessions() {}
 
     /**
-     * Opens a session for training.
+     * Opens a context for training. A JVM can have only one, so if the calling application has a session with the
+     * requested master and settings, this returns its context, and closing the result leaves it running.
      *
      * @param master Spark master; empty takes spark-submit's, or {@code local[*]}
      * @param settings Spark settings that win over everything
@@ -80,12 +85,35 @@ public final class SparkSessions {
      */
     public static JavaSparkContext open(String name, String master, Map<String, String> settings) {
         SparkConf conf = conf(name, master, settings);
+        Optional<SparkContext> shared = running()
+                .map(SparkSession::sparkContext)
+                .filter(context ->
+                        context.master().equals(conf.get("spark.master")) && hasAll(context.getConf(), settings));
+        if (shared.isPresent()) {
+            return new BorrowedContext(shared.get());
+        }
         DEFAULTS.forEach(conf::setIfMissing);
         return started(conf, () -> {
             JavaSparkContext context = new JavaSparkContext(conf);
             requireAnswer(context.sc());
             return context;
         });
+    }
+
+    private static boolean hasAll(SparkConf conf, Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .allMatch(setting -> setting.getValue().equals(conf.get(setting.getKey(), null)));
+    }
+
+    private static final class BorrowedContext extends JavaSparkContext {
+        BorrowedContext(SparkContext context) {
+            super(context);
+        }
+
+        @Override
+        public void close() {
+            // The application that started the context stops it.
+        }
     }
 
     private static <T> T started(SparkConf conf, Supplier<T> start) {
@@ -164,6 +192,11 @@ public final class SparkSessions {
                 .setMaster("local[1]")
                 .set("spark.ui.enabled", "false")
                 .set("spark.eventLog.enabled", "false");
+        // Inferring a schema can start a job, which would wait for ever for the cluster's GPUs or CPUs per task.
+        Stream.of(conf.getAll())
+                .map(Tuple2::_1)
+                .filter(RESOURCE_REQUEST.asMatchPredicate())
+                .forEach(conf::remove);
         return started(conf, () -> SparkSession.builder().config(conf).getOrCreate());
     }
 

@@ -2,12 +2,15 @@ package org.waggle.driver.spark;
 
 import static org.apache.spark.sql.functions.col;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class SparkSessionsTest {
@@ -16,6 +19,37 @@ class SparkSessionsTest {
 
     @TempDir
     private Path folder;
+
+    @Test
+    @Timeout(120)
+    void theCatalogSessionRunsJobsWithoutTheResourcesOfTheCluster() {
+        SparkConf cluster = SparkSessions.settings(
+                "local-cluster[1,4,1024]", Map.of("spark.executor.resource.gpu.amount", "1", "spark.task.cpus", "4"));
+        SparkSession session = SparkSessions.catalogs(cluster);
+        try {
+            assertThat(session.range(3).count()).isEqualTo(3);
+        } finally {
+            session.stop();
+        }
+    }
+
+    @Test
+    void aRunningSessionIsSharedOnlyIfItHasTheRequestedMasterAndSettings() {
+        Map<String, String> settings = Map.of("spark.ui.enabled", "false");
+        SparkSession session = SparkSessions.sql("owner", "local[2]", settings);
+        try {
+            try (JavaSparkContext borrowed = SparkSessions.open("command", "local[2]", settings)) {
+                assertThat(borrowed.sc()).isSameAs(session.sparkContext());
+            }
+            assertThat(session.sparkContext().isStopped()).isFalse();
+            assertThatThrownBy(() -> SparkSessions.open("command", "local[1]", settings))
+                    .hasMessageContaining("Only one SparkContext");
+            assertThatThrownBy(() -> SparkSessions.open("command", "local[2]", Map.of("spark.task.cpus", "2")))
+                    .hasMessageContaining("Only one SparkContext");
+        } finally {
+            session.stop();
+        }
+    }
 
     @Test
     void aTableOfManyFoldersIsReadWhileTraining() {
