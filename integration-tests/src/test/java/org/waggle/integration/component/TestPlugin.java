@@ -19,6 +19,8 @@ public final class TestPlugin implements Plugin {
         registry.add(Reward.class, "likeness", Likeness.class)
                 .add(Reward.class, "broken", Broken.class)
                 .add(Objective.class, "watched", Watched.class)
+                .add(Objective.class, "recording", RecordingObjective.class)
+                .add(Reward.class, "alternating", Alternating.class)
                 .add(Allocator.class, "broken", BrokenParts.BrokenAllocator.class)
                 .add(Composer.class, "broken", BrokenParts.BrokenComposer.class)
                 .add(Selector.class, "broken", BrokenParts.BrokenSelector.class)

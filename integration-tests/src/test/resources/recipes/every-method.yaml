@@ -1,0 +1,50 @@
+# What methods need around them in EveryMethodIT; one that is not named here runs alone.
+#   before: earlier phases    keys: of the method's own phase    after: later phases    recipe: top-level keys
+# The last phase is the one whose loss is observed.
+sample:
+  after: [{type: self-rewarding}]
+score:
+  keys: {task: PAIRS}
+  after: [{type: dpo, task: {type: query, sql: SELECT * FROM rollout_pairs}}]
+self-rewarding: &sampled
+  before: [{type: sample}]
+temporal-self-rewarding: *sampled
+gui-g1:
+  recipe: {rewards: {main: alternating, difficulty: {type: random, probability: 1}}}
+directional:
+  recipe:
+    task: {type: directional, task: PROMPTS, rewards: [main, other]}
+    rewards: {main: alternating, other: random}
+
+upo:
+  recipe: &with-reward-model {models: {policy: MODEL, scorer: MODEL}, task: PAIRS}
+  before:
+    - &heads {type: reward-model, model: scorer, steps: 8, objective: {heads: 8}, optimizer: {learning-rate: 0.03}}
+    - {type: sample, model: policy, rewards: &learned {learned: {type: model, model: scorer}}}
+  keys: {model: policy}
+active-reward-model:
+  recipe: *with-reward-model
+  before: [*heads, {type: score, model: policy, rewards: *learned}]
+  keys: {model: scorer}
+polar:
+  recipe: *with-reward-model
+  before: [{type: grpo, model: policy}, {type: sample, model: policy}]
+  keys: {model: scorer}
+spark-stepwise:
+  recipe: *with-reward-model
+  before: [{type: sample, model: policy, rewards: {votes: alternating}}]
+  keys: {model: scorer}
+
+# The tiny model writes no verdicts, so the methods that train an LLM judge by reinforcement get another reward.
+master-rm:
+  keys: {task: {task: LABELLED, judge: &judge {type: judge, model: MODEL, question: "Is it right?"}}}
+spct:
+  keys:
+    task: {task: PAIRS, judge: {type: judge, model: MODEL, question: "How good is it?", verdict: grade, compares: true}}
+    rewards: &right {right: alternating}
+spark-coevo:
+  before: [{type: sample}]
+  keys: {task: {judge: *judge}, rewards: *right}
+unified-reward-think:
+  before: [{type: sample, task: {type: judgements, task: LABELLED, judge: *judge}, rewards: *right}]
+  keys: {rewards: *right}
