@@ -81,6 +81,11 @@
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version>
 
+    <!-- Coverage slows every test down; -Djacoco.skip=false measures it. -->
+    <jacoco.skip>true</jacoco.skip>
+    <!-- Most tests keep one core busy. Each JVM has one Spark context and one System.out, so threads would not do. -->
+    <forkCount>2</forkCount>
+    <integration.tags>!faults</integration.tags>
     <!-- Set by JaCoCo when it runs; empty when it is skipped. -->
     <argLine/>
     <!-- What Spark's JavaModuleOptions gives its own processes; the launcher `waggle` has the same list. -->
@@ -103,7 +108,8 @@
       -Djdk.reflect.useDirectMethodHandle=false
       -Dio.netty.tryReflectionSetAccessible=true
       -Dio.netty.allocator.type=pooled</spark.java.options>
-    <test.java.options>-Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
+    <!-- Tests end before the optimizing compiler has paid for itself. -->
+    <test.java.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
   </properties>
 
   <dependencyManagement>
@@ -228,7 +234,10 @@
             </environmentVariables>
           </configuration>
           <executions>
-            <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+            <execution>
+              <goals><goal>integration-test</goal><goal>verify</goal></goals>
+              <configuration><groups>${integration.tags}</groups></configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>
@@ -344,6 +353,8 @@
                 <dependency>org.scala-lang:scala-library</dependency>
                 <!-- Comes with jackson-databind in one version through the BOM. -->
                 <dependency>com.fasterxml.jackson.core:*</dependency>
+                <!-- Comes with waggle-common; declared for tests alone, it would leave the run-time class path. -->
+                <dependency>org.yaml:snakeyaml</dependency>
                 <!-- The parts of JUnit that its API re-exports. -->
                 <dependency>org.junit.platform:*</dependency>
                 <dependency>org.apiguardian:*</dependency>
@@ -400,6 +411,21 @@
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
       <properties><platform>osx-aarch64</platform></properties>
     </profile>
+    <!-- Only the tests tagged faults, which mvn verify leaves out: killed executors and drivers, HDFS, full disks. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <integration.tags>faults</integration.tags>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Jars alone, after a change: what checks the code is left to mvn verify. -->
     <profile>
       <id>quick</id>
@@ -407,7 +433,6 @@
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
-        <jacoco.skip>true</jacoco.skip>
         <enforcer.skip>true</enforcer.skip>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.integration.component.Faults;
@@ -13,6 +14,7 @@ import org.waggle.integration.component.Faults;
 /**
  * One and the same command begins a run, goes on with it whenever its driver was killed, and does nothing at its end.
  */
+@Tag("faults")
 class AutoResumeIT {
     private static final int LAST = 7;
 

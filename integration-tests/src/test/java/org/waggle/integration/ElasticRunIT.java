@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.integration.component.Faults;
 
 /** Workers join a cluster and leave it while a run is at work, between steps and in the middle of one. */
+@Tag("faults")
 class ElasticRunIT {
     @TempDir
     private Path folder;

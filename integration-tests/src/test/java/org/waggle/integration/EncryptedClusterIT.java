@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * With what the chart says of authentication and encryption, executors work, and the result is the same to the last
  * byte.
  */
+@Tag("faults")
 class EncryptedClusterIT {
     private static final int LAST = 7;
 

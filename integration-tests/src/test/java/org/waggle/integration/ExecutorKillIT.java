@@ -11,6 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.waggle.integration.component.SpeculationCount;
  * Executors of a standalone cluster are killed by SIGKILL, or told to leave, or their tasks run twice, and the run ends
  * with the bits of one that nobody disturbed.
  */
+@Tag("faults")
 class ExecutorKillIT {
     private static final String FELL_BACK = "going back to the checkpoint after step ";
 

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks that are full: small ones in memory, which the system lets everybody mount in a namespace of their own. */
+@Tag("faults")
 class FullDiskIT {
     /** Mounts a disk at {@code $0} of {@code $1} KiB, runs what follows, and keeps what is on the disk. */
     private static final String ON_SMALL_DISK =

@@ -10,12 +10,14 @@ import org.apache.hadoop.hdfs.MiniDFSCluster;
 import org.apache.hadoop.hdfs.protocol.HdfsConstants;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.integration.component.Faults;
 
 /** The file system of a run's folder fails while the run is at work. */
+@Tag("faults")
 class HdfsFaultsIT {
     private static final int BLOCK_BYTES = 1 << 20;
 

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.LedgerEntry;
 
 /** Jobs that meet in a folder: one has been there, another joins, is killed, goes on, and is replayed. */
+@Tag("faults")
 class MeetIT {
     private static final int LAST = 7;
 

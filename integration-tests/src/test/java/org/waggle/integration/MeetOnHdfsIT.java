@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
@@ -22,6 +23,7 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 
 /** Three jobs that meet on one HDFS, each killed and started again at seeded moments, and a datanode lost. */
+@Tag("faults")
 class MeetOnHdfsIT {
     private static final int STEPS = 13;
     private static final int WARM_UP = 3;

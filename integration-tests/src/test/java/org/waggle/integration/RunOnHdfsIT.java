@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.integration.component.Faults;
 
 /** A whole run whose folder lies on HDFS. */
+@Tag("faults")
 class RunOnHdfsIT {
     @TempDir
     private Path folder;
