@@ -34,6 +34,13 @@ public final class RecipeWriter {
         return YamlText.of(value(Recipe.class, recipe));
     }
 
+    /** Returns the values of a component by their recipe keys, in order. */
+    public static Map<String, Object> settings(Record component) {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        RecipeSchema.keys(component.getClass()).forEach(key -> settings.put(key.name(), key.of(component)));
+        return settings;
+    }
+
     /** SHA-256 of the recipe as YAML, in hexadecimal digits: equal for equal recipes, however their files look. */
     public String hash(Recipe recipe) {
         try {

@@ -1,61 +1,101 @@
 package org.waggle.driver.memory;
 
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
-import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.Reward;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.ParameterLayout;
-import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.JudgeModel;
-import org.waggle.executor.reward.judge.ModelJudge;
+import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.LoadedModel;
 
 /**
- * What the models take that a recipe's rewards ask, for a person: each process that scores holds them beside its
- * policy.
+ * The reward models and local LLM judges of a run. Every process that scores holds them beside the policy.
+ *
+ * @param recipe the whole recipe, with the phases that train them
+ * @param storage Hadoop's file systems
  */
 public record JudgePlan(Recipe recipe, Storage storage) {
-    /** A line for each judge; one behind a server takes nothing here. */
+    /** Returns the first problem with a model, or with a reward's settings for it. */
+    public Optional<Objection> objection() {
+        for (LoadedModel loaded : models(recipe)) {
+            try {
+                ModelSpec spec = spec(loaded.model());
+                loaded.model().requireHead(spec);
+                loaded.reward().validate(spec);
+            } catch (RunException e) {
+                return Optional.of(new Objection(loaded.key() + ".model", String.valueOf(e.getMessage())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the plan's lines for each model; a judge behind a server has none. */
     public List<String> lines() {
-        return Stream.concat(
-                        Stream.of(recipe.rewards()), recipe.phases().stream().map(PhaseRecipe::rewards))
-                .flatMap(rewards -> rewards.values().stream())
-                .flatMap(reward -> asked(reward).stream())
-                .distinct()
-                .map(this::line)
+        return footprints(recipe).stream().flatMap(footprint -> footprint.lines().stream()).toList();
+    }
+
+    /** Returns a hint for each model whose context is shorter than the longest input it may get. */
+    public List<String> hints() {
+        return recipe.parts().stream().flatMap(part -> footprints(part).stream())
+                .flatMap(footprint -> footprint.contextHint().stream()).distinct().toList();
+    }
+
+    /**
+     * Returns the memory of one part of the run, with the models that score in it.
+     *
+     * @param specs the trained model of each node
+     */
+    public MemoryNeed need(Recipe part, List<ModelSpec> specs) {
+        return MemoryNeed.of(part, specs).with(footprints(recipe.with(recipe.name(), part.phases())));
+    }
+
+    private List<JudgeFootprint> footprints(Recipe some) {
+        List<LoadedModel> models = models(some);
+        if (models.isEmpty()) { return List.of(); }
+        int tokens = some.parts().stream().mapToInt(this::longestSequence).max().orElse(0);
+        if (tokens == 0) { return List.of(); }
+        Map<JudgeModel, Integer> generated = new LinkedHashMap<>();
+        models.forEach(loaded -> generated.merge(loaded.model(),
+                loaded.reward() instanceof JudgeReward judge ? judge.sampling().maxTokens() : 0, Math::max));
+        return generated.entrySet().stream()
+                .map(entry -> new JudgeFootprint(entry.getKey(), spec(entry.getKey()), tokens, entry.getValue())).toList();
+    }
+
+    /** Returns the tokens of the longest prompt and completion that a part scores; 0 if it scores none. */
+    private int longestSequence(Recipe part) {
+        boolean generates = part.phases().get(0).objective().trainsWriter();
+        boolean scores = !part.evaluators().isEmpty() || part.phases().stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS));
+        return generates && scores
+                ? Models.ofNodes(part, storage).stream().mapToInt(model -> new MemoryPlan(part, model.spec()).longestSequence()).max().orElse(0)
+                : 0;
+    }
+
+    /** A random model that no phase trains is never opened. */
+    private List<LoadedModel> models(Recipe some) {
+        return LoadedModel.of(some).stream()
+                .filter(loaded -> training(loaded.model()).isPresent() || !(recipe.model(loaded.model().source()) instanceof ModelRecipe.RandomLlama))
                 .toList();
     }
 
-    private static Optional<JudgeModel> asked(Reward reward) {
-        return reward instanceof ModelJudge judge ? judge.asked() : Optional.empty();
+    private Optional<Recipe> training(JudgeModel judge) {
+        return recipe.parts().stream().filter(part -> part.phases().get(0).model().equals(judge.source())).findFirst();
     }
 
-    private String line(JudgeModel judge) {
-        long parameters = ParameterLayout.of(model(judge).spec().shape()).size();
-        return "judge         %s: %,d parameters, %s in each process that scores (%s)"
-                .formatted(
-                        judge.source(),
-                        parameters,
-                        MemoryPart.mebibytes(
-                                (double) parameters * judge.precision().bytes()),
-                        judge.precision().name().toLowerCase(Locale.ROOT));
-    }
-
-    /** One that the run trains, or one that is there. */
-    private Model model(JudgeModel judge) {
-        return recipe.parts().stream()
-                .filter(part -> part.phases().get(0).model().equals(judge.source()))
-                .findFirst()
-                .map(part -> Models.ofNodes(part, storage).get(0))
-                .orElseGet(() -> published(judge).read(storage).model());
+    private ModelSpec spec(JudgeModel judge) {
+        return training(judge).map(part -> Models.ofNodes(part, storage).get(0).spec())
+                .orElseGet(() -> published(judge).read(storage).spec());
     }
 
     private JudgeModel published(JudgeModel judge) {
-        return recipe.models().get(judge.source()) instanceof Pretrained published ? judge.at(published.path()) : judge;
+        return recipe.model(judge.source()) instanceof Pretrained published ? judge.at(published.path()) : judge;
     }
 }

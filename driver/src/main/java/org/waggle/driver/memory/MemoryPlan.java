@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
@@ -91,8 +90,7 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
     private List<MemoryPart> parts() {
         List<MemoryPart> parts = new ArrayList<>(state());
         parts.addAll(weights());
-        IntStream tokens = sampling().mapToInt(SamplingSettings::maxTokens);
-        tokens.max().ifPresent(longest -> parts.addAll(generation(longest)));
+        if (sampling().findAny().isPresent()) { parts.addAll(generation()); }
         parts.addAll(gradient());
         return parts;
     }
@@ -146,9 +144,15 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
         return parts;
     }
 
-    private List<MemoryPart> generation(int longestCompletion) {
+    /** Returns the tokens of the longest prompt with the longest completion. */
+    int longestSequence() {
+        int completion = sampling().mapToInt(SamplingSettings::maxTokens).max().orElse(0);
+        return Math.min(model.shape().maxPositions(), longestPrompt() + completion);
+    }
+
+    private List<MemoryPart> generation() {
         DecodingMemory memory = new DecodingMemory(model.shape(), precision());
-        int tokens = Math.min(model.shape().maxPositions(), longestPrompt() + longestCompletion);
+        int tokens = longestSequence();
         return List.of(
                 new MemoryPart(
                         When.GENERATION,

@@ -11,6 +11,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.GpuRoom;
+import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.spark.SparkSessions;
@@ -32,7 +33,8 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         showExamples(session, finished);
         hint(PromptDay.told(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
-        warnOfSampling(session, finished);
+        if (finished == 0) { new JudgePlan(recipe, storage).hints().forEach(this::hint); }
+warnOfSampling(session, finished);
     }
 
     /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
@@ -51,7 +53,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
     }
 
     private void tellPlacement(Session session) {
-        String told = Placement.on(spark.getConf(), recipe.engine().placement()).told();
+        String told = Placement.on(spark.getConf(), session.context().recipe()).told();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
             screen.say(told);
         }
@@ -59,8 +61,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         hint(storage.weakness(folder.root()));
         String gpu = GpuStage.onExecutor(
                 session.context(),
-                () -> GpuRoom.need(
-                        session.context().holding(), recipe, session.context().specs()));
+                () -> new GpuRoom(session.context().recipe(), session.context().specs(), new JudgePlan(recipe, storage)).need(session.context().holding()));
         if (!gpu.isEmpty()) {
             screen.say(gpu);
         }

@@ -18,7 +18,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.reward.judge.ModelJudge;
+import org.waggle.driver.memory.JudgePlan;
 
 /**
  * Phases of a run that train one model. Only that is held as state; a model that an earlier part has trained lies whole
@@ -120,21 +120,12 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
 
     /** What is wrong with the models that rewards ask, as far as they are there before the run. */
     static Optional<Objection> objection(Recipe recipe, Storage storage) {
-        String key = "rewards";
+        
         try {
             of(recipe, step -> new Path("checkpoint"));
-            Map<String, String> folders = published(recipe);
-            for (Map.Entry<String, Reward> reward : recipe.rewards().entrySet()) {
-                key = "rewards.%s.model".formatted(reward.getKey());
-                Set<String> untrained = new TreeSet<>();
-                Reward found = found(reward.getValue(), recipe, folders, untrained);
-                if (found instanceof ModelJudge judge && untrained.isEmpty()) {
-                    judge.asked().ifPresent(asked -> asked.read(storage));
-                }
-            }
-            return Optional.empty();
+return new JudgePlan(recipe, storage).objection();
         } catch (RunException e) {
-            return Optional.of(new Objection(key, String.valueOf(e.getMessage())));
+            return Optional.of(new Objection("rewards", String.valueOf(e.getMessage())));
         }
     }
 }

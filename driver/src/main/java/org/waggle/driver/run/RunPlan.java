@@ -1,8 +1,11 @@
 package org.waggle.driver.run;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -27,15 +30,25 @@ public final class RunPlan {
     /** The plan, several lines. */
     public static String of(Recipe recipe, Storage storage) {
         List<String> lines = new ArrayList<>(List.of("Plan"));
-        List<Model> models = Models.ofNodes(recipe, storage);
-        for (Model model : models) {
-            lines.addAll(model(recipe, model.spec()));
-            model.hints().forEach(hint -> lines.add("hint          " + hint));
+        Set<String> listed = new HashSet<>();
+        List<Recipe> parts = new ArrayList<>(recipe.parts());
+        // The model that the run is about comes first.
+        Collections.reverse(parts);
+        for (Recipe part : parts) {
+            for (Model model : Models.ofNodes(part, storage)) {
+                if (listed.add(model.spec().name())) {
+                    lines.addAll(model(part, model.spec()));
+                    model.hints().forEach(hint -> lines.add("hint          " + hint));
+                }
+            }
         }
-        if (recipe.nodes().size() > 1) {
-            lines.add("all nodes     " + MemoryNeed.of(recipe, specs(models)).text());
+        JudgePlan judges = new JudgePlan(recipe, storage);
+        List<String> scoring = judges.lines();
+        lines.addAll(scoring);
+        judges.hints().forEach(hint -> lines.add("hint          " + hint));
+        if (listed.size() > 1 || !scoring.isEmpty()) {
+            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory(recipe, storage).text());
         }
-        lines.addAll(new JudgePlan(recipe, storage).lines());
         recipe.phases().forEach(phase -> lines.add(phase(phase)));
         lines.add("in all        %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
         return "# " + String.join("\n# ", lines) + "\n";
@@ -43,7 +56,8 @@ public final class RunPlan {
 
     /** Memory that a recipe needs where it runs. */
     public static MemoryNeed memory(Recipe recipe, Storage storage) {
-        return MemoryNeed.of(recipe, specs(Models.ofNodes(recipe, storage)));
+        JudgePlan judges = new JudgePlan(recipe, storage);
+        return recipe.parts().stream().map(part -> judges.need(part, specs(Models.ofNodes(part, storage)))).reduce(MemoryNeed::orLater).orElseThrow();
     }
 
     private static List<ModelSpec> specs(List<Model> models) {
@@ -67,7 +81,7 @@ public final class RunPlan {
     /** Where a run in one process on this machine would hold master weights and moments, a line. */
     public static String state(Recipe recipe, Storage storage) {
         return "# state         %s\n"
-                .formatted(tried(() -> GpuRoom.told(recipe, specs(Models.ofNodes(recipe, storage))), ""));
+                .formatted(tried(() -> new GpuRoom(recipe, specs(Models.ofNodes(recipe, storage)), new JudgePlan(recipe, storage)).told(), ""));
     }
 
     /** A recipe may be checked where it couldn't run. */

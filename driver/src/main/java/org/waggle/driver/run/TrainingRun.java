@@ -34,6 +34,7 @@ import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
 import org.waggle.driver.memory.GpuRoom;
+import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Exchange;
@@ -267,7 +268,7 @@ public final class TrainingRun {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
         StateHolding holding =
-                GpuRoom.holding(spark, own, models.stream().map(Model::spec).toList());
+                new GpuRoom(own, models.stream().map(Model::spec).toList(), new JudgePlan(recipe, storage)).holding(spark);
         return Session.open(spark, opened(spark, own, folder, screen::say), models, stop, holding);
     }
 

@@ -10,8 +10,10 @@ import org.apache.spark.resource.ResourceProfileBuilder;
 import org.apache.spark.resource.TaskResourceRequests;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PlacementRecipe;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.reward.judge.LoadedModel;
 
 /**
  * Which executors stages run on. Those that use the policy run on Spark's default resource profile, with GPUs if there
@@ -35,7 +37,14 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
      * @param conf settings of a session
      * @throws RunException if the cluster doesn't offer what is asked for
      */
-    public static Placement on(SparkConf conf, PlacementRecipe asked) {
+    public static Placement on(SparkConf conf, Recipe recipe) {
+        PlacementRecipe asked = recipe.engine().placement();
+        Placement placement = on(conf, asked);
+        boolean needsGpu = asked == PlacementRecipe.AUTO && placement.scoring().isPresent() && !LoadedModel.of(recipe).isEmpty();
+        return needsGpu ? plain("a reward loads a model, which needs the GPUs") : placement;
+    }
+
+    static Placement on(SparkConf conf, PlacementRecipe asked) {
         boolean hasGpus = TaskGpus.each(conf) > 0;
         if (TaskGpus.each(conf) > 1) {
             throw RunException.input(

@@ -29,7 +29,7 @@ public final class ScoreStage {
     public ScoreStage(RunContext context) {
         this.context = context;
         this.placement =
-                Placement.on(context.spark().getConf(), context.engine().placement());
+                Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**

@@ -42,7 +42,7 @@ final class ExchangeStage {
     public ExchangeStage(RunContext context) {
         this.context = context;
         this.placement =
-                Placement.on(context.spark().getConf(), context.engine().placement());
+                Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**

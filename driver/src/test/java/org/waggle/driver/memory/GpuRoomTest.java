@@ -21,12 +21,13 @@ class GpuRoomTest {
         List<ModelSpec> specs = Models.ofNodes(recipe, new Storage(new Configuration())).stream()
                 .map(Model::spec)
                 .toList();
-        double state = 12.0 * specs.get(0).parameters();
+        GpuRoom room = new GpuRoom(recipe, specs, new JudgePlan(recipe, new Storage(new Configuration())));
+double state = 12.0 * specs.get(0).parameters();
         double all = MemoryNeed.of(recipe, specs).gpuBytes(3) + state;
 
-        assertThat(GpuRoom.fits(recipe, specs, (long) (all / 0.9) + 2)).isTrue();
-        assertThat(GpuRoom.fits(recipe, specs, (long) (all / 0.9) - 2)).isFalse();
-        assertThat(GpuRoom.told(recipe, specs))
+        assertThat(room.fits((long) (all / 0.9) + 2)).isTrue();
+        assertThat(room.fits((long) (all / 0.9) - 2)).isFalse();
+        assertThat(room.told())
                 .matches("(on the GPU|in the machine's memory) "
                         + "\\(it takes float32 gradients and a GPU of 0\\.\\d GiB to keep it there\\)");
     }

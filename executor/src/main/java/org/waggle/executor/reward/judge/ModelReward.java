@@ -16,6 +16,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.NameOrIndex;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.policy.ModelSpec;
@@ -52,7 +53,7 @@ public record ModelReward(
         @Later
         @Default("\"\"")
         @Doc("Label of a classifier that is rewarded, by name or index; required if it has several.")
-        String label,
+        @NameOrIndex String label,
 
         @Later
         @Default("logit")

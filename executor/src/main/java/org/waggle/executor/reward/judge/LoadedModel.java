@@ -1,0 +1,40 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RecipeWriter;
+
+/**
+ * A model that a recipe loads for scoring.
+ *
+ * @param key path of the reward in the recipe
+ * @param reward the reward that calls it
+ * @param model how it is opened
+ */
+public record LoadedModel(String key, ModelJudge reward, JudgeModel model) {
+    /** Returns those of a recipe's rewards, phases, nodes and evaluators, however deeply they are wrapped. */
+    public static List<LoadedModel> of(Recipe recipe) {
+        List<LoadedModel> found = new ArrayList<>();
+        collect("rewards", recipe.rewards(), found);
+        recipe.phases().forEach(phase -> collect("phases.%s.rewards".formatted(phase.name()), phase.rewards(), found));
+        recipe.nodes().forEach((name, node) -> collect("nodes.%s.rewards".formatted(name), node.rewards(), found));
+        collect("evaluators", recipe.evaluators(), found);
+        return found;
+    }
+
+    /** Components are records, so this also sees into a plugin's wrappers. */
+    private static void collect(String key, Object value, List<LoadedModel> found) {
+        if (value instanceof ModelJudge reward) {
+            reward.asked().ifPresent(model -> found.add(new LoadedModel(key, reward, model)));
+        } else if (value instanceof Map<?, ?> map) {
+            map.forEach((name, entry) -> collect(key + "." + name, entry, found));
+        } else if (value instanceof List<?> list) {
+            IntStream.range(0, list.size()).forEach(index -> collect(key + "[" + index + "]", list.get(index), found));
+        } else if (value instanceof Record component) {
+            collect(key, RecipeWriter.settings(component), found);
+        }
+    }
+}
