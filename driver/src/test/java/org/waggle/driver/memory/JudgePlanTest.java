@@ -1,0 +1,70 @@
+package org.waggle.driver.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Test;
+import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.PlacementRecipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.driver.stage.Placement;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+
+class JudgePlanTest {
+    private static final String MODELS = "src/test/resources/reward-models/";
+
+    private final Storage storage = new Storage(new Configuration());
+
+    private JudgePlan plan(String reward) throws IOException {
+        return new JudgePlan(
+                new ShippedRecipe("arithmetic-grpo.yaml").read(List.of("evaluators={}", "rewards.other=" + reward)), storage);
+    }
+
+    private JudgePlan wrapped(String model) throws IOException {
+        return plan("{type: inverted, reward: {type: of-reference, reward: {type: model, model: %s}}}"
+                .formatted(MODELS + model));
+    }
+
+    @Test
+    void aWrappedRewardModelIsInThePlanAndInTheGpuBudget() throws IOException {
+        JudgePlan plan = wrapped("one-label");
+        List<ModelSpec> specs =
+                List.of(Models.ofNodes(plan.recipe(), storage).get(0).spec());
+        assertThat(plan.lines().get(0)).contains("one-label: 8,912 parameters");
+        assertThat(plan.need(plan.recipe(), specs).gpuBytes(1)
+                        - MemoryNeed.of(plan.recipe(), specs).gpuBytes(1))
+                .isEqualTo(8912.0 * Float.BYTES);
+        assertThat(plan.objection()).isEmpty();
+        assertThat(plan.hints()).isEmpty();
+    }
+
+    @Test
+    void aWrappedClassifierWithoutALabelIsRejectedBeforeTheRun() throws IOException {
+        Objection objection = wrapped("two-labels").objection().orElseThrow();
+        assertThat(objection.path()).isEqualTo("rewards.other.reward.reward.model");
+        assertThat(objection.what()).contains("NEGATIVE, POSITIVE");
+    }
+
+    @Test
+    void anLlmJudgeHasAKvCacheAndAShortContextGetsAHint() throws IOException {
+        JudgePlan plan = plan(
+                "{type: judge, model: %sbase, question: 'Right?', sampling: {max-tokens: 4095}}".formatted(MODELS));
+        assertThat(plan.lines().get(1)).contains("KV cache");
+        assertThat(plan.hints())
+                .singleElement()
+                .asString()
+                .contains("context length of 4096 positions", "the verdict 4095");
+    }
+
+    @Test
+    void scoringKeepsItsGpuOnlyIfARewardLoadsAModel() throws IOException {
+        SparkConf conf = new SparkConf(false).setMaster("yarn").set("spark.executor.resource.gpu.amount", "1");
+        assertThat(Placement.on(conf, wrapped("one-label").recipe()).chosen()).isEqualTo(PlacementRecipe.PLAIN);
+        assertThat(Placement.on(conf, plan("finished").recipe()).chosen()).isEqualTo(PlacementRecipe.TASK_PROFILES);
+    }
+}
