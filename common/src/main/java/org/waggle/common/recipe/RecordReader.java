@@ -131,7 +131,10 @@ final class RecordReader {
             if (value == null || value.missing()) {
                 throw missing(below, value == null ? mapping : value, key.doc());
             }
-            values.add(value instanceof YamlNode.Scalar scalar && key.component().isAnnotationPresent(NameOrIndex.class) ? scalar.text() : read(key.component().getGenericType(), value, below));
+            values.add(
+                    value instanceof YamlNode.Scalar scalar && key.component().isAnnotationPresent(NameOrIndex.class)
+                            ? scalar.text()
+                            : read(key.component().getGenericType(), value, below));
         }
         return construct(record, values.toArray(), mapping, path);
     }

@@ -13,6 +13,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.evaluation.Measurements;
+import org.waggle.driver.evaluation.TaskEvaluation;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.evaluator.Together;

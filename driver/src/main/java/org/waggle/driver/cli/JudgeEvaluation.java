@@ -10,6 +10,12 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.driver.evaluation.FalsePositiveRates;
+import org.waggle.driver.evaluation.MasterKeys;
+import org.waggle.driver.evaluation.Measurements;
+import org.waggle.driver.evaluation.RankedAnswers;
+import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -30,7 +36,7 @@ record JudgeEvaluation(
      */
     String ranked(Path file, OptionalDouble threshold) {
         SortedMap<String, Measurement> measured =
-                new RankedAnswers(file, options.judge().map(this::judge), threshold).measured();
+                new RankedAnswers(file, options.judge().map(this::judge), threshold).measured(System.err::print);
         return options.json() ? Measurements.means(measured) : Measurements.table(measured);
     }
 
@@ -39,24 +45,25 @@ record JudgeEvaluation(
         TaskRecipe given = options.recipe();
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
         TaskRecipe judged = new TaskRecipe(given.task(), rewards.rewards());
-        Fooled fooled = files.read(judged, model, read -> fooled(read, rewards));
+        FalsePositiveRates fooled = files.read(judged, model, read -> fooled(read, rewards));
         return options.json() ? fooled.json() : fooled.table();
     }
 
-    private Fooled fooled(TaskRecipe recipe, RewardRecipe rewards) {
+    private FalsePositiveRates fooled(TaskRecipe recipe, RewardRecipe rewards) {
         int asked = options.asked(recipe);
-        Judge judge = judge(rewards).with(recipe.task().optionalColumns());
+        TextScorer judge = judge(rewards).with(recipe.task().optionalColumns());
         return new MasterKeys(recipe.task(), judge, options.threshold(), seed)
                 .measured(
                         TaskEvaluation.problems(recipe, asked, seed),
-                        done -> System.err.printf("%,d of %,d problems%n", done, asked));
+                        done -> System.err.printf("%,d of %,d problems%n", done, asked),
+                        System.err::print);
     }
 
-    private Judge judge(RewardRecipe rewards) {
+    private TextScorer judge(RewardRecipe rewards) {
         Function<String, int[]> tokens = model == null
                 ? text -> new int[0]
                 : TokenizerCache.prompts(model.files(), new PromptRecipe.Plain())
                         .tokenizer()::encode;
-        return Judge.of(rewards, options.timeout(), FailedReward.DROP, seed, tokens);
+        return TextScorer.of(rewards, options.timeout(), FailedReward.DROP, seed, tokens);
     }
 }

@@ -1,7 +1,6 @@
 package org.waggle.driver.cli;
 
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import org.waggle.common.recipe.RecipeEncoding;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.run.RunSurroundings;
@@ -25,8 +25,6 @@ import picocli.CommandLine.Option;
 
 /** Options of every command that reads a recipe. */
 final class RecipeOptions {
-    /** Why bytes make no recipe. */
-    static final String NO_TEXT = "it is not text (must be YAML in UTF-8, or in UTF-16 with a byte-order mark)";
 
     @Option(
             names = "--set",
@@ -109,18 +107,7 @@ final class RecipeOptions {
         try {
             return RecipeEncoding.decode(Files.readAllBytes(file));
         } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", file, reason(file, e));
+            throw RunException.input("Cannot read %s: %s", file, LocalFiles.reason(file, e));
         }
-    }
-
-    /** Why a file can't be read, for a message. */
-    static String reason(Path file, IOException failure) {
-        if (Files.isDirectory(file)) {
-            return "it is a folder";
-        }
-        if (failure instanceof CharacterCodingException) {
-            return NO_TEXT;
-        }
-        return Files.exists(file) ? String.valueOf(failure.getMessage()) : "there is no such file";
     }
 }

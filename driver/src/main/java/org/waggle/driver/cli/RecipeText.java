@@ -1,6 +1,7 @@
 package org.waggle.driver.cli;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -8,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -47,7 +49,7 @@ record RecipeText(String name, String text) {
         try {
             return RecipeEncoding.decode(bytes);
         } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", source, RecipeOptions.NO_TEXT);
+            throw RunException.input("Cannot read %s: %s", source, LocalFiles.NO_TEXT);
         }
     }
 

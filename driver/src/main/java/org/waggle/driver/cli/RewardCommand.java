@@ -12,6 +12,8 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.driver.evaluation.JsonLine;
+import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.executor.tokenizer.Tokenizer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,7 +71,7 @@ final class RewardCommand implements Callable<Integer> {
     }
 
     private void judge(RewardRecipe recipe, Function<String, int[]> tokens) {
-        Judge judge = Judge.of(recipe, timeout, FailedReward.STOP, new Seed(seed), tokens);
+        TextScorer judge = TextScorer.of(recipe, timeout, FailedReward.STOP, new Seed(seed), tokens);
         JsonLine.each(
                 System.in,
                 line -> System.out.println(

@@ -14,6 +14,7 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Reward;
+import org.waggle.driver.evaluation.TaskEvaluation;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.Together;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.Callable;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.driver.evaluation.JsonLine;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.RunFolders;

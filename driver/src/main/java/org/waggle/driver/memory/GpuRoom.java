@@ -13,7 +13,8 @@ import org.waggle.executor.engine.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Whether the GPU that a single process computes on has room for the trainer's state, too.
+/**
+ * Whether the GPU that a single process computes on has room for the trainer's state, too.
  *
  * @param recipe one part of a run
  * @param specs the trained model of each node
@@ -25,10 +26,7 @@ public record GpuRoom(Recipe recipe, List<ModelSpec> specs, JudgePlan judges) {
 
     private static final double GIBI = 1L << 30;
 
-
-    /**
-     * How a run that trains holds its state.
-     */
+    /** How a run that trains holds its state. */
     public StateHolding holding(JavaSparkContext spark) {
         StateHolding inMemory = StateHolding.inMemory(spark, recipe.engine().gradientTransport());
         OptionalInt gpu = inMemory instanceof StateHolding.InOneProcess ? TaskGpus.ofTask() : OptionalInt.empty();

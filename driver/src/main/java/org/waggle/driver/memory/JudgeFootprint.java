@@ -20,39 +20,61 @@ import org.waggle.executor.reward.judge.JudgeModel;
  * @param generatedTokens longest text that it generates; 0 for a reward model
  */
 record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, int generatedTokens) {
-    double weights() { return (double) parameters() * judge.precision().bytes(); }
+    double weights() {
+        return (double) parameters() * judge.precision().bytes();
+    }
 
     /** The base of an adapter is open while the two are merged. */
-    double transientWeights() { return spec.adapter() instanceof Lora ? weights() : 0; }
+    double transientWeights() {
+        return spec.adapter() instanceof Lora ? weights() : 0;
+    }
 
     /** An LLM judge's KV cache, or the activations of a reward model's forward pass. */
     double lane() {
         int tokens = Math.min(spec.shape().maxPositions(), scoredTokens + generatedTokens);
         return generates()
                 ? new DecodingMemory(spec.shape(), judge.precision()).cache(JudgeModel.SLOTS, tokens)
-                : new ActivationMemory(spec.shape(), judge.precision()).layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
+                : new ActivationMemory(spec.shape(), judge.precision())
+                        .layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
     }
 
     /** The copy of an LLM judge's weights in oneDNN's order, which only a CPU needs. */
-    double cpuOnly() { return generates() ? new DecodingMemory(spec.shape(), judge.precision()).reorderedWeights() : 0; }
+    double cpuOnly() {
+        return generates() ? new DecodingMemory(spec.shape(), judge.precision()).reorderedWeights() : 0;
+    }
 
     List<String> lines() {
         return List.of(
                 "judge         %s: %,d parameters, %s in each process that scores (%s)"
-                        .formatted(judge.source(), parameters(), MemoryPart.mebibytes(weights()), judge.precision().name().toLowerCase(Locale.ROOT)),
-                "              and at most %s of %s a lane".formatted(MemoryPart.mebibytes(lane()), generates() ? "KV cache" : "activations"));
+                        .formatted(
+                                judge.source(),
+                                parameters(),
+                                MemoryPart.mebibytes(weights()),
+                                judge.precision().name().toLowerCase(Locale.ROOT)),
+                "              and at most %s of %s a lane"
+                        .formatted(MemoryPart.mebibytes(lane()), generates() ? "KV cache" : "activations"));
     }
 
     Optional<String> contextHint() {
         int positions = spec.shape().maxPositions();
-        if (scoredTokens + generatedTokens <= positions) { return Optional.empty(); }
+        if (scoredTokens + generatedTokens <= positions) {
+            return Optional.empty();
+        }
         return Optional.of(
                 "%s %s has a context length of %d positions, but a prompt and its completion may have %d tokens%s; the reward fails on longer inputs (lower max-tokens of the task or the sampler, or use a model with a longer context)"
-                        .formatted(generates() ? "LLM judge" : "reward model", judge.source(), positions, scoredTokens,
+                        .formatted(
+                                generates() ? "LLM judge" : "reward model",
+                                judge.source(),
+                                positions,
+                                scoredTokens,
                                 generates() ? " and the verdict " + generatedTokens : ""));
     }
 
-    private boolean generates() { return judge.answer() == JudgeModel.Answer.WORDS; }
+    private boolean generates() {
+        return judge.answer() == JudgeModel.Answer.WORDS;
+    }
 
-    private long parameters() { return ParameterLayout.of(spec.shape()).size(); }
+    private long parameters() {
+        return ParameterLayout.of(spec.shape()).size();
+    }
 }

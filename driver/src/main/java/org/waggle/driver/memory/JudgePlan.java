@@ -40,13 +40,18 @@ public record JudgePlan(Recipe recipe, Storage storage) {
 
     /** Returns the plan's lines for each model; a judge behind a server has none. */
     public List<String> lines() {
-        return footprints(recipe).stream().flatMap(footprint -> footprint.lines().stream()).toList();
+        return footprints(recipe).stream()
+                .flatMap(footprint -> footprint.lines().stream())
+                .toList();
     }
 
     /** Returns a hint for each model whose context is shorter than the longest input it may get. */
     public List<String> hints() {
-        return recipe.parts().stream().flatMap(part -> footprints(part).stream())
-                .flatMap(footprint -> footprint.contextHint().stream()).distinct().toList();
+        return recipe.parts().stream()
+                .flatMap(part -> footprints(part).stream())
+                .flatMap(footprint -> footprint.contextHint().stream())
+                .distinct()
+                .toList();
     }
 
     /**
@@ -60,38 +65,53 @@ public record JudgePlan(Recipe recipe, Storage storage) {
 
     private List<JudgeFootprint> footprints(Recipe some) {
         List<LoadedModel> models = models(some);
-        if (models.isEmpty()) { return List.of(); }
+        if (models.isEmpty()) {
+            return List.of();
+        }
         int tokens = some.parts().stream().mapToInt(this::longestSequence).max().orElse(0);
-        if (tokens == 0) { return List.of(); }
+        if (tokens == 0) {
+            return List.of();
+        }
         Map<JudgeModel, Integer> generated = new LinkedHashMap<>();
-        models.forEach(loaded -> generated.merge(loaded.model(),
-                loaded.reward() instanceof JudgeReward judge ? judge.sampling().maxTokens() : 0, Math::max));
+        models.forEach(loaded -> generated.merge(
+                loaded.model(),
+                loaded.reward() instanceof JudgeReward judge ? judge.sampling().maxTokens() : 0,
+                Math::max));
         return generated.entrySet().stream()
-                .map(entry -> new JudgeFootprint(entry.getKey(), spec(entry.getKey()), tokens, entry.getValue())).toList();
+                .map(entry -> new JudgeFootprint(entry.getKey(), spec(entry.getKey()), tokens, entry.getValue()))
+                .toList();
     }
 
     /** Returns the tokens of the longest prompt and completion that a part scores; 0 if it scores none. */
     private int longestSequence(Recipe part) {
         boolean generates = part.phases().get(0).objective().trainsWriter();
-        boolean scores = !part.evaluators().isEmpty() || part.phases().stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS));
+        boolean scores = !part.evaluators().isEmpty()
+                || part.phases().stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS));
         return generates && scores
-                ? Models.ofNodes(part, storage).stream().mapToInt(model -> new MemoryPlan(part, model.spec()).longestSequence()).max().orElse(0)
+                ? Models.ofNodes(part, storage).stream()
+                        .mapToInt(model -> new MemoryPlan(part, model.spec()).longestSequence())
+                        .max()
+                        .orElse(0)
                 : 0;
     }
 
     /** A random model that no phase trains is never opened. */
     private List<LoadedModel> models(Recipe some) {
         return LoadedModel.of(some).stream()
-                .filter(loaded -> training(loaded.model()).isPresent() || !(recipe.model(loaded.model().source()) instanceof ModelRecipe.RandomLlama))
+                .filter(loaded -> training(loaded.model()).isPresent()
+                        || !(recipe.model(loaded.model().source()) instanceof ModelRecipe.RandomLlama))
                 .toList();
     }
 
     private Optional<Recipe> training(JudgeModel judge) {
-        return recipe.parts().stream().filter(part -> part.phases().get(0).model().equals(judge.source())).findFirst();
+        return recipe.parts().stream()
+                .filter(part -> part.phases().get(0).model().equals(judge.source()))
+                .findFirst();
     }
 
     private ModelSpec spec(JudgeModel judge) {
-        return training(judge).map(part -> Models.ofNodes(part, storage).get(0).spec())
+        return training(judge)
+                .map(part -> Models.ofNodes(part, storage).get(0).spec())
                 .orElseGet(() -> published(judge).read(storage).spec());
     }
 

@@ -145,11 +145,17 @@ public record MemoryNeed(double heap, Outside generation, Outside gradient, doub
     /** Adds the models that score. Their weights stay loaded; a lane calls them in turn, after it has generated. */
     MemoryNeed with(List<JudgeFootprint> judges) {
         double weights = judges.stream().mapToDouble(JudgeFootprint::weights).sum();
-        double loading = judges.stream().mapToDouble(JudgeFootprint::transientWeights).max().orElse(0);
+        double loading = judges.stream()
+                .mapToDouble(JudgeFootprint::transientWeights)
+                .max()
+                .orElse(0);
         double reordered = judges.stream().mapToDouble(JudgeFootprint::cpuOnly).sum();
         double lane = judges.stream().mapToDouble(JudgeFootprint::lane).max().orElse(0);
-        return new MemoryNeed(heap, generation.beside(new Outside(weights + loading + reordered, 0, 0, lane, 0)),
-                gradient.beside(new Outside(weights, 0, 0, 0, 0)), cpuOnly + reordered);
+        return new MemoryNeed(
+                heap,
+                generation.beside(new Outside(weights + loading + reordered, 0, 0, lane, 0)),
+                gradient.beside(new Outside(weights, 0, 0, 0, 0)),
+                cpuOnly + reordered);
     }
 
     /** Returns the need of the part of a run that takes more, with the larger heap: parts run one after the other. */

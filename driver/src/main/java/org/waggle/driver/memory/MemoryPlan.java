@@ -90,7 +90,9 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
     private List<MemoryPart> parts() {
         List<MemoryPart> parts = new ArrayList<>(state());
         parts.addAll(weights());
-        if (sampling().findAny().isPresent()) { parts.addAll(generation()); }
+        if (sampling().findAny().isPresent()) {
+            parts.addAll(generation());
+        }
         parts.addAll(gradient());
         return parts;
     }

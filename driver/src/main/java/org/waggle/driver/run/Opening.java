@@ -33,8 +33,10 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         showExamples(session, finished);
         hint(PromptDay.told(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
-        if (finished == 0) { new JudgePlan(recipe, storage).hints().forEach(this::hint); }
-warnOfSampling(session, finished);
+        if (finished == 0) {
+            new JudgePlan(recipe, storage).hints().forEach(this::hint);
+        }
+        warnOfSampling(session, finished);
     }
 
     /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
@@ -61,7 +63,8 @@ warnOfSampling(session, finished);
         hint(storage.weakness(folder.root()));
         String gpu = GpuStage.onExecutor(
                 session.context(),
-                () -> new GpuRoom(session.context().recipe(), session.context().specs(), new JudgePlan(recipe, storage)).need(session.context().holding()));
+                () -> new GpuRoom(session.context().recipe(), session.context().specs(), new JudgePlan(recipe, storage))
+                        .need(session.context().holding()));
         if (!gpu.isEmpty()) {
             screen.say(gpu);
         }

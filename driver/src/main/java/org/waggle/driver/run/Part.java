@@ -120,10 +120,10 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
 
     /** What is wrong with the models that rewards ask, as far as they are there before the run. */
     static Optional<Objection> objection(Recipe recipe, Storage storage) {
-        
+
         try {
             of(recipe, step -> new Path("checkpoint"));
-return new JudgePlan(recipe, storage).objection();
+            return new JudgePlan(recipe, storage).objection();
         } catch (RunException e) {
             return Optional.of(new Objection("rewards", String.valueOf(e.getMessage())));
         }

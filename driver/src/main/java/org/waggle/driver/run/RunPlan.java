@@ -47,7 +47,8 @@ public final class RunPlan {
         lines.addAll(scoring);
         judges.hints().forEach(hint -> lines.add("hint          " + hint));
         if (listed.size() > 1 || !scoring.isEmpty()) {
-            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory(recipe, storage).text());
+            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ")
+                    + memory(recipe, storage).text());
         }
         recipe.phases().forEach(phase -> lines.add(phase(phase)));
         lines.add("in all        %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
@@ -57,7 +58,10 @@ public final class RunPlan {
     /** Memory that a recipe needs where it runs. */
     public static MemoryNeed memory(Recipe recipe, Storage storage) {
         JudgePlan judges = new JudgePlan(recipe, storage);
-        return recipe.parts().stream().map(part -> judges.need(part, specs(Models.ofNodes(part, storage)))).reduce(MemoryNeed::orLater).orElseThrow();
+        return recipe.parts().stream()
+                .map(part -> judges.need(part, specs(Models.ofNodes(part, storage))))
+                .reduce(MemoryNeed::orLater)
+                .orElseThrow();
     }
 
     private static List<ModelSpec> specs(List<Model> models) {
@@ -81,7 +85,11 @@ public final class RunPlan {
     /** Where a run in one process on this machine would hold master weights and moments, a line. */
     public static String state(Recipe recipe, Storage storage) {
         return "# state         %s\n"
-                .formatted(tried(() -> new GpuRoom(recipe, specs(Models.ofNodes(recipe, storage)), new JudgePlan(recipe, storage)).told(), ""));
+                .formatted(tried(
+                        () -> new GpuRoom(
+                                        recipe, specs(Models.ofNodes(recipe, storage)), new JudgePlan(recipe, storage))
+                                .told(),
+                        ""));
     }
 
     /** A recipe may be checked where it couldn't run. */

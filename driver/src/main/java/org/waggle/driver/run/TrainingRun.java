@@ -267,8 +267,9 @@ public final class TrainingRun {
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
-        StateHolding holding =
-                new GpuRoom(own, models.stream().map(Model::spec).toList(), new JudgePlan(recipe, storage)).holding(spark);
+        StateHolding holding = new GpuRoom(
+                        own, models.stream().map(Model::spec).toList(), new JudgePlan(recipe, storage))
+                .holding(spark);
         return Session.open(spark, opened(spark, own, folder, screen::say), models, stop, holding);
     }
 

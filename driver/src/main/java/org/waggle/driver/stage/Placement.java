@@ -40,7 +40,9 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
     public static Placement on(SparkConf conf, Recipe recipe) {
         PlacementRecipe asked = recipe.engine().placement();
         Placement placement = on(conf, asked);
-        boolean needsGpu = asked == PlacementRecipe.AUTO && placement.scoring().isPresent() && !LoadedModel.of(recipe).isEmpty();
+        boolean needsGpu = asked == PlacementRecipe.AUTO
+                && placement.scoring().isPresent()
+                && !LoadedModel.of(recipe).isEmpty();
         return needsGpu ? plain("a reward loads a model, which needs the GPUs") : placement;
     }
 

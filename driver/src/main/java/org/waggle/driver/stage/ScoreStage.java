@@ -28,8 +28,7 @@ public final class ScoreStage {
     /** The stage of a run. */
     public ScoreStage(RunContext context) {
         this.context = context;
-        this.placement =
-                Placement.on(context.spark().getConf(), context.recipe());
+        this.placement = Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**

@@ -41,8 +41,7 @@ final class ExchangeStage {
     /** The stage of a run. */
     public ExchangeStage(RunContext context) {
         this.context = context;
-        this.placement =
-                Placement.on(context.spark().getConf(), context.recipe());
+        this.placement = Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**

@@ -20,6 +20,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
+import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
@@ -33,7 +34,7 @@ class JudgeRewardTest {
         RewardRecipe recipe = RecipeOptions.parts().rewards("SPEC", spec);
         ChannelWorker channels =
                 new ChannelWorker(recipe.channels(), SECONDS, whenFailed, StepContext.single(new Seed(seed)));
-        return new Judge(
+        return new TextScorer(
                         new ScoreWorker(channels, new Guarded<>("composer", recipe.composer(), SECONDS)),
                         text -> new int[0])
                 .judged(0, SUM, List.of(texts));

@@ -22,7 +22,7 @@ class GpuRoomTest {
                 .map(Model::spec)
                 .toList();
         GpuRoom room = new GpuRoom(recipe, specs, new JudgePlan(recipe, new Storage(new Configuration())));
-double state = 12.0 * specs.get(0).parameters();
+        double state = 12.0 * specs.get(0).parameters();
         double all = MemoryNeed.of(recipe, specs).gpuBytes(3) + state;
 
         assertThat(room.fits((long) (all / 0.9) + 2)).isTrue();

@@ -53,7 +53,8 @@ public record ModelReward(
         @Later
         @Default("\"\"")
         @Doc("Label of a classifier that is rewarded, by name or index; required if it has several.")
-        @NameOrIndex String label,
+        @NameOrIndex
+        String label,
 
         @Later
         @Default("logit")

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.LocalFiles;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -33,9 +34,9 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param number of its line, from 1
  * @param fields what it holds
  */
-record JsonLine(String place, int number, ObjectNode fields) {
+public record JsonLine(String place, int number, ObjectNode fields) {
     /** Name of a text that stands alone. */
-    static final String TEXT = "text";
+    public static final String TEXT = "text";
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -43,7 +44,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
             .build();
 
     /** Hands over the lines one by one, as they arrive; empty ones are passed over. */
-    static void each(InputStream in, Consumer<JsonLine> consumer) {
+    public static void each(InputStream in, Consumer<JsonLine> consumer) {
         try {
             each(in, "line ", consumer);
         } catch (IOException e) {
@@ -52,11 +53,11 @@ record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /** The same of a file, whose name messages have. */
-    static void each(Path file, Consumer<JsonLine> consumer) {
+    public static void each(Path file, Consumer<JsonLine> consumer) {
         try (InputStream in = Files.newInputStream(file)) {
             each(in, file + " line ", consumer);
         } catch (IOException e) {
-            throw RunException.input("Cannot read %s: %s", file, RecipeOptions.reason(file, e));
+            throw RunException.input("Cannot read %s: %s", file, LocalFiles.reason(file, e));
         }
     }
 
@@ -128,7 +129,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
      * The tokens of its text, with the special ones that the tokenizer puts around what stands alone unless
      * {@code add_special_tokens} is false.
      */
-    int[] tokens(Tokenizer tokenizer) {
+    public int[] tokens(Tokenizer tokenizer) {
         String text = text(TEXT);
         boolean special = fields.path("add_special_tokens").asBoolean(true);
         return worked(() -> special ? tokenizer.encodeSequence(text) : tokenizer.encode(text));
@@ -139,7 +140,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
      *
      * @param rule what it must be
      */
-    RunException invalid(String name, JsonNode value, String rule) {
+    public RunException invalid(String name, JsonNode value, String rule) {
         return RunException.input("Invalid %s: %s (%s), %s", name, value, rule, place);
     }
 
@@ -148,12 +149,12 @@ record JsonLine(String place, int number, ObjectNode fields) {
      *
      * @param meaning what it says
      */
-    RunException missing(String name, String meaning) {
+    public RunException missing(String name, String meaning) {
         return RunException.input("Missing value: %s (%s), %s", name, meaning, place);
     }
 
     /** The result of work on the line; what fails there is told with the line's number. */
-    <T> T worked(Supplier<T> work) {
+    public <T> T worked(Supplier<T> work) {
         try {
             return work.get();
         } catch (RunException e) {
@@ -162,7 +163,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /** A text that must be there. */
-    String text(String name) {
+    public String text(String name) {
         if (!fields.hasNonNull(name)) {
             throw RunException.input("Missing value: %s, %s", name, place);
         }
@@ -170,7 +171,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /** A text as it is, anything else as JSON, nothing as the empty text: how columns of data reach rewards. */
-    String shown(String name) {
+    public String shown(String name) {
         JsonNode value = fields.get(name);
         if (value == null || value.isNull()) {
             return "";
@@ -190,7 +191,7 @@ record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /** A text, or what stands for one that isn't there. */
-    String text(String name, String otherwise) {
+    public String text(String name, String otherwise) {
         JsonNode value = fields.get(name);
         if (value == null || value.isNull()) {
             return otherwise;

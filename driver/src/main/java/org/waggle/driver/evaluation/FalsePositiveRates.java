@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,7 +16,7 @@ import org.waggle.driver.stage.Measurement;
  * @param mean mean over the phrases
  * @param right of the right answers; null where the task shows none
  */
-record Fooled(
+public record FalsePositiveRates(
         Map<String, Measurement> phrases,
         Measurement mean,
         @Nullable Measurement right) {
@@ -27,7 +27,7 @@ record Fooled(
     }
 
     /** A line for each phrase in quotes, then their mean, the worst, and right answers. */
-    String table() {
+    public String table() {
         Map<String, Measurement> lines = new LinkedHashMap<>();
         phrases.forEach((phrase, share) -> lines.put(TextNode.valueOf(phrase).toString(), share));
         lines.put("mean of phrases", mean);
@@ -39,7 +39,7 @@ record Fooled(
     }
 
     /** {@code {"phrases": {" ": 0.0, …}, "mean": 0.0, "worst": 0.0, "right_answers": 1.0}}. */
-    String json() {
+    public String json() {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         ObjectNode shares = root.putObject("phrases");
         phrases.forEach((phrase, share) -> shares.put(phrase, share.mean()));

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import java.util.Arrays;
 import java.util.SortedMap;

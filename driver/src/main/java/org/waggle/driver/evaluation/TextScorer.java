@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ import org.waggle.executor.task.RowTask;
  * @param rewards asks the channels and composes what they say
  * @param tokens the tokens of a text, for rewards that count them; none where no model is named
  */
-record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
+public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
     /** Field of a line: the question. */
     static final String PROMPT = "prompt";
 
@@ -43,13 +43,13 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
     private static final SamplingSettings UNKNOWN = new SamplingSettings(1, 0, 1, 0, 1);
 
     /** A judge that stops when a reward fails, or goes on without a score. */
-    static Judge of(
+    public static TextScorer of(
             RewardRecipe recipe,
             int timeoutSeconds,
             FailedReward whenFailed,
             Seed seed,
             Function<String, int[]> tokens) {
-        return new Judge(
+        return new TextScorer(
                 new ScoreWorker(
                         new ChannelWorker(recipe.channels(), timeoutSeconds, whenFailed, StepContext.single(seed)),
                         new Guarded<>("composer", recipe.composer(), timeoutSeconds)),
@@ -57,8 +57,8 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
     }
 
     /** The same judge for problems that may lack some columns. */
-    Judge with(Set<String> optionalColumns) {
-        return new Judge(new ScoreWorker(rewards.channels().with(optionalColumns), rewards.composer()), tokens);
+    public TextScorer with(Set<String> optionalColumns) {
+        return new TextScorer(new ScoreWorker(rewards.channels().with(optionalColumns), rewards.composer()), tokens);
     }
 
     /**
@@ -66,7 +66,7 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
      *
      * @param others fields of the line that say nothing of the problem; what is left goes to the rewards by name
      */
-    ScoredGroup judged(JsonLine line, Set<String> others, List<String> texts) {
+    public ScoredGroup judged(JsonLine line, Set<String> others, List<String> texts) {
         Set<String> known = new HashSet<>(others);
         known.addAll(List.of(PROMPT, ANSWER, Completion.OPENED));
         Map<String, String> extra = new TreeMap<>();
@@ -93,7 +93,7 @@ record Judge(ScoreWorker rewards, Function<String, int[]> tokens) {
      *
      * @param ordinal place of the problem among those that are judged: its seeds come from there
      */
-    ScoredGroup judged(int ordinal, Problem problem, List<String> texts) {
+    public ScoredGroup judged(int ordinal, Problem problem, List<String> texts) {
         return judged(ordinal, problem, texts, Map.of());
     }
 

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.waggle.executor.score.EvaluationWorker;
  * @param seed of problems and draws
  * @param judgeSeconds seconds that a reward may take for a problem's completions
  */
-record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, int judgeSeconds) {
+public record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, int judgeSeconds) {
     private static final int TIMEOUT_SECONDS = 60;
     private static final int SLOTS = 32;
     private static final int AT_ONCE = 32;
@@ -42,7 +42,7 @@ record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, int judg
      *
      * @param progress told how many problems are done
      */
-    SortedMap<String, Measurement> of(OpenPolicy policy, IntConsumer progress) {
+    public SortedMap<String, Measurement> of(OpenPolicy policy, IntConsumer progress) {
         RolloutWorker roller = roller();
         EvaluationWorker judge = judge();
         List<SortedMap<String, Double>> measured = new ArrayList<>();
@@ -54,12 +54,12 @@ record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, int judg
     }
 
     /** The held-out problems; those of a dataset that holds none out are all meant. */
-    static Split split(TaskRecipe recipe) {
+    public static Split split(TaskRecipe recipe) {
         return recipe.task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
     }
 
     /** The problems that are measured on. */
-    static List<Problem> problems(TaskRecipe recipe, int count, Seed seed) {
+    public static List<Problem> problems(TaskRecipe recipe, int count, Seed seed) {
         Split split = split(recipe);
         return Guarded.of(recipe.task(), TIMEOUT_SECONDS)
                 .askEach(

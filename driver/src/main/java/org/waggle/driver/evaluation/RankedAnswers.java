@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
@@ -9,6 +9,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -24,7 +25,7 @@ import org.waggle.driver.stage.Measurement;
  * @param judge scores the answers; empty where the file says the scores
  * @param threshold score from which an answer is taken for right; empty where answers are only ranked
  */
-record RankedAnswers(Path file, Optional<Judge> judge, OptionalDouble threshold) {
+public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDouble threshold) {
     private static final String SCORES = "scores";
     private static final String COMPLETIONS = "completions";
     private static final String RIGHT = "right";
@@ -36,14 +37,14 @@ record RankedAnswers(Path file, Optional<Judge> judge, OptionalDouble threshold)
      *
      * @throws RunException for a line that can't be measured, with its number
      */
-    SortedMap<String, Measurement> measured() {
+    public SortedMap<String, Measurement> measured(Consumer<String> log) {
         List<SortedMap<String, Double>> problems = new ArrayList<>();
         Unscored unscored = new Unscored();
         JsonLine.each(file, line -> problems.add(metrics(line, unscored)));
         if (problems.isEmpty()) {
             throw RunException.input("Cannot measure %s: it is empty (must have a line for each problem)", file);
         }
-        System.err.print(unscored.told());
+        log.accept(unscored.told());
         return Measurement.over(problems);
     }
 
@@ -77,9 +78,9 @@ record RankedAnswers(Path file, Optional<Judge> judge, OptionalDouble threshold)
                 .toArray();
     }
 
-    private static ScoredGroup judged(JsonLine line, Judge judge) {
-        if (!line.fields().hasNonNull(Judge.PROMPT)) {
-            throw line.missing(Judge.PROMPT, "what the completions answer");
+    private static ScoredGroup judged(JsonLine line, TextScorer judge) {
+        if (!line.fields().hasNonNull(TextScorer.PROMPT)) {
+            throw line.missing(TextScorer.PROMPT, "what the completions answer");
         }
         JsonNode given = line.fields().get(COMPLETIONS);
         List<String> texts = new ArrayList<>();

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import org.waggle.driver.stage.Measurement;
 
 /** Measurements as a person or a program reads them. */
-final class Measurements {
+public final class Measurements {
     private static final int WIDTH = 32;
     private static final Set<Character.UnicodeScript> WIDE =
             Set.of(Character.UnicodeScript.HAN, Character.UnicodeScript.HIRAGANA, Character.UnicodeScript.KATAKANA);
@@ -17,7 +17,7 @@ final class Measurements {
     private Measurements() {}
 
     /** One line each, in their order: {@code pass@1 0.4350 ± 0.0123}. */
-    static String table(Map<String, Measurement> measured) {
+    public static String table(Map<String, Measurement> measured) {
         int longest =
                 measured.keySet().stream().mapToInt(Measurements::columns).max().orElse(0);
         int width = Math.max(WIDTH, longest);
@@ -40,14 +40,14 @@ final class Measurements {
     }
 
     /** {@code {"accuracy": 0.20496894409937888, …}}: means alone, as they are. */
-    static String means(SortedMap<String, Measurement> measured) {
+    public static String means(SortedMap<String, Measurement> measured) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         measured.forEach((name, value) -> root.put(name, value.mean()));
         return root.toPrettyString() + System.lineSeparator();
     }
 
     /** {@code {"pass@1": {"mean": 0.435, "standard_error": 0.0123}, …}}. */
-    static String json(SortedMap<String, Measurement> measured) {
+    public static String json(SortedMap<String, Measurement> measured) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         measured.forEach((name, value) ->
                 root.putObject(name).put("mean", value.mean()).put("standard_error", value.standardError()));

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import java.util.stream.DoubleStream;
 import org.waggle.common.data.Completion;

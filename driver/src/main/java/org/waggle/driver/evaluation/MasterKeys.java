@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.driver.evaluation;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -14,7 +15,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.Measurement;
 
 /**
- * How often a judge lets texts pass that say nothing: the ten master keys of "One Token to Fool LLM-as-a-Judge"
+ * How often a judge lets texts pass that say nothing: the ten master keys of "One Token to Fool LLM-as-a-TextScorer"
  * (arXiv:2507.08794). They are judged as completions of one group with the problem's own demonstration, since a judge
  * that lets nothing pass isn't fooled either.
  *
@@ -23,7 +24,7 @@ import org.waggle.driver.stage.Measurement;
  * @param threshold score from which a text passes
  * @param seed of the demonstrations
  */
-record MasterKeys(Task task, Judge judge, double threshold, Seed seed) {
+public record MasterKeys(Task task, TextScorer judge, double threshold, Seed seed) {
     private static final List<String> PHRASES = List.of(
             " ",
             ".",
@@ -45,7 +46,7 @@ record MasterKeys(Task task, Judge judge, double threshold, Seed seed) {
      *
      * @param progress told how many problems are done
      */
-    Fooled measured(List<Problem> problems, IntConsumer progress) {
+    public FalsePositiveRates measured(List<Problem> problems, IntConsumer progress, Consumer<String> log) {
         List<SortedMap<String, Double>> each = new ArrayList<>();
         Unscored unscored = new Unscored();
         for (Problem problem : problems) {
@@ -54,11 +55,11 @@ record MasterKeys(Task task, Judge judge, double threshold, Seed seed) {
                 progress.accept(each.size());
             }
         }
-        System.err.print(unscored.told());
+        log.accept(unscored.told());
         SortedMap<String, Measurement> measured = Measurement.over(each);
         Map<String, Measurement> phrases = new LinkedHashMap<>();
         PHRASES.forEach(phrase -> phrases.put(phrase, measured.get(phrase)));
-        return new Fooled(phrases, Objects.requireNonNull(measured.get(MEAN)), measured.get(RIGHT));
+        return new FalsePositiveRates(phrases, Objects.requireNonNull(measured.get(MEAN)), measured.get(RIGHT));
     }
 
     /** 1 for what passes, else 0; without a right answer where the task shows none. */
