@@ -146,6 +146,49 @@ class TablesIT {
                 .hasMessage("Invalid column: answer (the table has one already; name another)");
     }
 
+    @Test
+    void promptsAreBuiltAsInTrainingAlsoAfterSaving() {
+        String base = Path.of("../driver/src/test/resources/reward-models/base")
+                .toAbsolutePath()
+                .normalize()
+                .toString();
+        Dataset<Row> rows = spark.sql("""
+                SELECT 'Add one.' instruction, '41' input, array(array('Hi', 'Hello.')) history, '42' output""");
+        String recipe = """
+                models: {policy: {path: %s, prompts: {type: chat, system: Be brief.}}}
+                task: {held-out: 0}
+                evaluators: {}
+                engine: {lanes: 1, precision: float32}
+                phases: [{type: sft, steps: 1, batch-size: 1}]
+                """.formatted(base);
+        new TableTraining(recipe, List.of(), run("chat"))
+                .fit(rows, new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
+        TableModel trained = TableModel.open(spark, run("chat"));
+        trained.save(new org.apache.hadoop.fs.Path(run("saved")));
+        TableModel saved = TableModel.open(spark, run("saved"));
+        Dataset<Row> chats = spark.sql("""
+                SELECT array(struct('system' role, 'Be brief.' content), struct('user' role, 'Hi' content),
+                    struct('assistant' role, 'Hello.' content), struct('user' role, 'Add one.\\n\\n41' content),
+                    struct('assistant' role, '42' content)) messages, array(map('role', 'assistant', 'content', '42')) output""");
+
+        double expected = score(trained, chats, "messages");
+        assertThat(score(trained, rows, "Instruction")).isEqualTo(expected);
+        assertThat(score(saved, rows, "instruction")).isEqualTo(expected);
+        assertThat(score(saved, chats.selectExpr("struct(messages) nested", "output"), "nested.Messages"))
+                .isEqualTo(expected);
+        assertThat(score(saved, rows.drop("history"), "instruction")).isNotEqualTo(expected);
+        SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
+        assertThat(answers(saved.answered(rows, "instruction", "said", greedy, 1)))
+                .doesNotContainNull()
+                .isEqualTo(answers(trained.answered(chats, "messages", "said", greedy, 1)));
+    }
+
+    private static double score(TableModel scorer, Dataset<Row> table, String input) {
+        Row row = scorer.scored(table, input, "output", "score").first();
+        assertThat(row.<String>getAs("score_reason")).isNull();
+        return row.getAs("score");
+    }
+
     private static Dataset<Row> answered(Dataset<Row> table) {
         return model.answered(table, "question", "said", SETTINGS, 1);
     }

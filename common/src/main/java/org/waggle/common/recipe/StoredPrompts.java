@@ -2,6 +2,7 @@ package org.waggle.common.recipe;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 
@@ -37,6 +38,25 @@ public final class StoredPrompts {
         String model = modelOf(recipe, "nodes", node);
         // A model of type copy has the settings of its original.
         return entry(recipe, "models", modelOf(recipe, "models", model)).flatMap(StoredPrompts::prompts);
+    }
+
+    /** Returns {@code task.columns} of a recipe, by role; empty for a task without columns. */
+    public static Map<String, String> columns(String source, String yaml) {
+        Map<String, String> columns = new TreeMap<>();
+        if (entry(RecipeReader.parsed(source, yaml), "task", "columns").orElse(null)
+                instanceof YamlNode.Mapping roles) {
+            roles.values()
+                    .forEach((role, column) ->
+                            columns.put(role, (String) ScalarReader.read(String.class, column, role)));
+        }
+        return columns;
+    }
+
+    /** Returns the YAML that {@link #columns} parses. */
+    public static String writeColumns(Map<String, String> columns) {
+        Map<String, Object> quoted = new TreeMap<>();
+        columns.forEach((role, column) -> quoted.put(role, new YamlNode.Scalar(column, true, "")));
+        return YamlText.of(Map.of("task", Map.of("columns", quoted)));
     }
 
     private static String modelOf(YamlNode recipe, String section, String name) {

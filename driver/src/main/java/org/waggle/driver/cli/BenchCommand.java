@@ -112,7 +112,7 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private static void compute(Recipe recipe, Model model, int lanes, ComputeSettings settings) {
-        new InferenceModel(model, settings.precision()).requireLanguageModel();
+        new InferenceModel(model, settings.precision(), Map.of()).requireLanguageModel();
         model.hints().forEach(ModelOptions::printHint);
         try (OpenPolicy open = model.open(settings)) {
             new StageBench(open, settings, lanes, BenchWork.of(recipe)).run(BenchCommand::print);

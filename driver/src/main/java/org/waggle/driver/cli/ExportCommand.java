@@ -5,8 +5,10 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.model.SavedSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,9 +42,11 @@ final class ExportCommand implements Callable<Integer> {
         Path folder = storage.qualified(out);
         ModelExport export = new ModelExport(storage, folder);
         export.check();
-        Model model = choice.read(storage, source).model();
+        InferenceModel saved = choice.read(storage, source);
+        Model model = saved.model();
         model.hints().forEach(ModelOptions::printHint);
         export.write(model);
+        new SavedSettings(storage, folder).saveColumns(saved.columns());
         if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
             ModelOptions.printHint(
                     "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token");

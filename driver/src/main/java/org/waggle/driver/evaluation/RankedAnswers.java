@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.stage.Measurement;
+import org.waggle.executor.task.RowTask;
 
 /**
  * A file of answers that are known to be right or wrong, a problem a line.
@@ -79,7 +80,7 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
     }
 
     private static ScoredGroup judged(JsonLine line, TextScorer judge) {
-        if (!line.fields().hasNonNull(TextScorer.PROMPT)) {
+        if (!line.fields().hasNonNull(TextScorer.PROMPT) && !line.fields().hasNonNull(RowTask.MESSAGES)) {
             throw line.missing(TextScorer.PROMPT, "what the completions answer");
         }
         JsonNode given = line.fields().get(COMPLETIONS);

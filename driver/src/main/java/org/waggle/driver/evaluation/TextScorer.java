@@ -3,11 +3,12 @@ package org.waggle.driver.evaluation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.waggle.common.data.Chat;
+import java.util.stream.Stream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
@@ -22,7 +23,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
-import org.waggle.driver.dataset.format.InferencePrompt;
+import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.score.ChannelWorker;
@@ -75,8 +76,9 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
                 extra.put(field.getKey(), line.shown(field.getKey()));
             }
         });
-        InferencePrompt prompt = prompt(line);
-        Problem problem = new Problem("line " + line.number(), prompt.text(), prompt.chat(), line.shown(ANSWER), extra);
+        Problem prompt = prompt(line);
+        Problem problem =
+                new Problem("line " + line.number(), prompt.prompt(), prompt.chat(), line.shown(ANSWER), extra);
         String opened = line.text(Completion.OPENED, "");
         Set<String> absent = line.nulls();
         absent.remove(PROMPT);
@@ -104,17 +106,21 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         return rewards.score(new Group(new GroupId(1, 0, ordinal), problem, new int[0], 0, UNKNOWN, completions));
     }
 
-    private static InferencePrompt prompt(JsonLine line) {
-        for (String column : List.of(PROMPT, RowTask.MESSAGES)) {
-            if (InferencePrompt.isConversation(line.fields().path(column))) {
-                try {
-                    return InferencePrompt.of(line.fields(), column);
-                } catch (BadRow e) {
-                    throw RunException.input("Cannot read %s: %s", line.place(), String.valueOf(e.getMessage()));
-                }
-            }
+    /** A line with a conversation or a system message is read as a row of a dataset. */
+    private static Problem prompt(JsonLine line) {
+        Optional<String> column = Stream.of(PROMPT, RowTask.MESSAGES)
+                .filter(name -> InferenceRows.isConversation(line.fields().path(name)))
+                .findFirst()
+                .or(() -> Optional.of(PROMPT)
+                        .filter(name -> line.fields().path(name).isTextual()
+                                && line.fields().hasNonNull(RowTask.SYSTEM)));
+        try {
+            return column.isEmpty()
+                    ? new Problem("", line.shown(PROMPT), "", Map.of())
+                    : new InferenceRows(column.get(), InferenceRows.STANDARD_PARTS, true).problem(line.fields());
+        } catch (BadRow e) {
+            throw RunException.input("Cannot read %s: %s", line.place(), e.reason());
         }
-        return new InferencePrompt(line.shown(PROMPT), Chat.NONE);
     }
 
     private Completion completion(int sample, String text, Map<String, String> extra) {

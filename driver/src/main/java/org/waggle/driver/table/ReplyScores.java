@@ -1,36 +1,40 @@
 package org.waggle.driver.table;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.Map;
-import org.apache.spark.sql.Row;
+import java.util.Optional;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.gradient.Replies;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.task.RowTask;
 
 /**
- * How likely a model finds the text of one column as reply to that of another: the sum of its tokens'
- * log-probabilities, with that of its end.
+ * Sums the log-probabilities of each row's completion, including the token that ends it.
  *
- * @param question place of the one column
- * @param reply place of the other
+ * @param prompts builds a row's prompt
+ * @param reply column of the completions
  */
-record ReplyScores(int question, int reply) implements RowsWithColumns.Work {
+record ReplyScores(InferenceRows prompts, String reply) implements RowsWithColumns.Work {
     @Override
-    public List<Result> of(OpenPolicy policy, List<Row> rows, int slots) {
+    public List<Result> of(OpenPolicy policy, List<JsonNode> rows, int slots) {
         return rows.stream().map(row -> of(policy, row)).toList();
     }
 
-    /** By itself: its last bits would depend on who is computed beside it. */
-    private Result of(OpenPolicy policy, Row row) {
-        String text = row.getString(question);
-        String said = row.getString(reply);
-        if (text == null || said == null) {
-            return Result.none("no text");
+    /** One row at a time, as rounding would depend on the rest of a batch. */
+    private Result of(OpenPolicy policy, JsonNode row) {
+        TrainingSequence sequence;
+        try {
+            sequence = sequence(policy, row);
+        } catch (BadRow | RunException e) {
+            return Result.none(String.valueOf(e.getMessage()));
         }
-        TrainingSequence sequence = new Replies(policy.prompts()).reply(new Problem(text, text, "", Map.of()), said);
         int most = policy.spec().shape().maxPositions();
         if (sequence.promptTokens().length == 0 || sequence.totalLength() > most) {
             return Result.none("%d + %d tokens (must be at least 1 and in all at most %d)"
@@ -38,10 +42,26 @@ record ReplyScores(int question, int reply) implements RowsWithColumns.Work {
         }
         TokenBatch batch =
                 TokenBatch.of(List.of(new TokenBatch.Family(sequence.promptTokens(), List.of(sequence.tokens()))));
+        float[] logp = policy.policy().score(batch, 1).logp();
         double sum = 0;
-        for (float logp : policy.policy().score(batch, 1).logp()) {
-            sum += logp;
+        for (int token = 0; token < logp.length; token++) {
+            sum += sequence.trained()[token] ? logp[token] : 0;
         }
         return Double.isFinite(sum) ? Result.of(sum) : Result.none("a log-probability is not finite");
+    }
+
+    private TrainingSequence sequence(OpenPolicy policy, JsonNode row) throws BadRow {
+        Optional<JsonNode> completion = Values.optional(row, reply);
+        if (completion.isEmpty() || Values.optional(row, prompts.prompt()).isEmpty()) {
+            throw new BadRow("no text");
+        }
+        boolean isText = completion.get().isTextual();
+        Problem problem = (isText ? prompts : prompts.withCompletion(reply)).problem(row);
+        policy.prompts().validate(problem);
+        String text = isText ? completion.get().textValue() : problem.extra().get(RowTask.COMPLETION);
+        if (text == null) {
+            throw new BadRow("no text");
+        }
+        return new Replies(policy.prompts()).reply(problem, text);
     }
 }

@@ -1,5 +1,7 @@
 package org.waggle.driver.table;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.Serializable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
+import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.SharedModels;
 import org.waggle.executor.policy.OpenPolicy;
@@ -19,7 +22,8 @@ import org.waggle.executor.policy.PolicyCache;
 
 /**
  * The rows of a partition with two columns more: what a model makes of a row, and where that is nothing the reason.
- * Some hundred rows are held at a time, whatever the partition's size.
+ * Some hundred rows are held at a time, whatever the partition's size. The last column of an incoming row holds the
+ * model's inputs as JSON, and is dropped.
  */
 final class RowsWithColumns implements Iterator<Row> {
     private static final int SLOTS = 64;
@@ -40,7 +44,7 @@ final class RowsWithColumns implements Iterator<Row> {
          *
          * @param slots most sequences that are decoded at once
          */
-        List<Result> of(OpenPolicy policy, List<Row> rows, int slots);
+        List<Result> of(OpenPolicy policy, List<JsonNode> rows, int slots);
     }
 
     /**
@@ -94,19 +98,25 @@ final class RowsWithColumns implements Iterator<Row> {
         while (rows.hasNext() && taken.size() < slots * ROUNDS) {
             taken.add(rows.next());
         }
-        List<Result> results = work.of(held.policy(), taken, slots);
+        List<Result> results = work.of(
+                held.policy(), taken.stream().map(RowsWithColumns::inputs).toList(), slots);
         for (int i = 0; i < taken.size(); i++) {
             done.add(with(taken.get(i), results.get(i)));
         }
     }
 
+    private static JsonNode inputs(Row row) {
+        return Values.parsed(TextNode.valueOf(row.getString(row.size() - 1)));
+    }
+
     private static Row with(Row row, Result result) {
-        Object[] values = new Object[row.size() + 2];
-        for (int i = 0; i < row.size(); i++) {
+        int kept = row.size() - 1;
+        Object[] values = new Object[kept + 2];
+        for (int i = 0; i < kept; i++) {
             values[i] = row.get(i);
         }
-        values[row.size()] = result.value();
-        values[row.size() + 1] = result.reason();
+        values[kept] = result.value();
+        values[kept + 1] = result.reason();
         return RowFactory.create(values);
     }
 }

@@ -1,22 +1,31 @@
 package org.waggle.driver.table;
 
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.spark.Message;
+import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
@@ -24,22 +33,20 @@ import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.SavedSettings;
 
 /**
- * A model that answers the rows of tables, on all executors.
+ * Batch inference on DataFrames, with prompts built as in the model's training. A result depends only on the row's
+ * prompt, the model and the seed, not on retries or partitions.
  *
- * <p>An answer depends on the row's text, the model and the seed alone: a retry, another partition or {@code limit}
- * give the same.
- *
- * @param key names it on executors, where it stays open from one table to the next
- * @param model what is opened on executors
+ * @param key names the model on executors, where it stays open from one table to the next
+ * @param model what executors open
  */
 public record TableModel(String key, InferenceModel model) {
-    /** Behind the name of the column of answers: why a row has none. */
+    /** Suffix of the column that explains why a row has no result. */
     public static final String REASON = "_reason";
 
     /**
-     * Opens a model, without its weights.
+     * Reads a model without its weights. One that records no precision runs in bfloat16.
      *
-     * @param source a run, of which the newest checkpoint is taken, or the folder of a model, where executors see it
+     * @param source a run, whose newest checkpoint is used, or a model's folder; executors must be able to read it
      * @throws RunException if there is none
      */
     public static TableModel open(SparkSession spark, String source) {
@@ -48,68 +55,104 @@ public record TableModel(String key, InferenceModel model) {
         return new TableModel(UUID.randomUUID().toString(), loader.read(source, ModelChoice.NEWEST));
     }
 
+    /** Validates the columns of {@link #answered} under the active session, and returns the schema of its result. */
+    public static StructType answeredSchema(StructType schema, String input, String output) {
+        TableColumns columns = new TableColumns(schema, SQLConf.get());
+        columns.input(input);
+        return columns.withOutput(output, DataTypes.StringType);
+    }
+
+    /** Validates the columns of {@link #scored} under the active session, and returns the schema of its result. */
+    public static StructType scoredSchema(StructType schema, String input, String reply, String output) {
+        TableColumns columns = new TableColumns(schema, SQLConf.get());
+        columns.input(input);
+        columns.input(reply);
+        return columns.withOutput(output, DataTypes.DoubleType);
+    }
+
     /**
-     * The table with two columns more: the answer, and where there is none the reason.
+     * Appends a completion to each row, or the reason why it has none.
      *
-     * @param question the column of texts that are answered
-     * @param answer name of the new column
-     * @throws RunException if the table has no such texts, or a column of a new name already
+     * @param input column of texts or conversations
+     * @throws RunException if it is missing or of another type, or the output's name is taken
      */
     public Dataset<Row> answered(
-            Dataset<Row> table, String question, String answer, SamplingSettings settings, long seed) {
-        return with(table, answer, DataTypes.StringType, new Answers(text(table, question), settings, seed));
+            Dataset<Row> table, String input, String output, SamplingSettings settings, long seed) {
+        TableColumns columns = TableColumns.of(table);
+        Resolved prompt = columns.input(input);
+        return mapped(
+                table,
+                List.of(prompt),
+                columns.withOutput(output, DataTypes.StringType),
+                new Answers(prompts(columns, prompt), settings, seed));
     }
 
     /**
-     * The table with two columns more: the log-probability of a reply that it has, and where there is none the reason.
+     * Appends the log-probability of each row's completion with its end, at temperature 1, or the reason why it has
+     * none.
      *
-     * @param question the column of texts that are replied to
-     * @param reply the column of replies
-     * @param score name of the new column: the sum over the reply's tokens and its end, at temperature 1
-     * @throws RunException if the table has no such texts, or a column of a new name already
+     * @param input column of texts or conversations
+     * @param reply column of completions, as texts or messages
+     * @throws RunException if one is missing or of another type, or the output's name is taken
      */
-    public Dataset<Row> scored(Dataset<Row> table, String question, String reply, String score) {
-        return with(table, score, DataTypes.DoubleType, new ReplyScores(text(table, question), text(table, reply)));
+    public Dataset<Row> scored(Dataset<Row> table, String input, String reply, String output) {
+        TableColumns columns = TableColumns.of(table);
+        Resolved prompt = columns.input(input);
+        Resolved completion = columns.input(reply);
+        return mapped(
+                table,
+                List.of(prompt, completion),
+                columns.withOutput(output, DataTypes.DoubleType),
+                new ReplyScores(prompts(columns, prompt), completion.path()));
     }
 
-    /** Writes it into a folder in Hugging Face layout, whole and in float32; an adapter is part of its weights. */
+    /** Writes the model and its inference settings into a new folder, in float32, with an adapter merged. */
     public void save(Path folder) {
-        ModelExport export =
-                new ModelExport(new Storage(SparkSession.active().sparkContext().hadoopConfiguration()), folder);
+        Storage storage = new Storage(SparkSession.active().sparkContext().hadoopConfiguration());
+        ModelExport export = new ModelExport(storage, folder);
         export.check();
         export.write(model.model());
-        new SavedSettings(export.storage(), folder).save(model.precision());
+        SavedSettings settings = new SavedSettings(storage, folder);
+        settings.save(model.precision());
+        settings.saveColumns(model.columns());
     }
 
-    private Dataset<Row> with(Dataset<Row> table, String column, DataType type, RowsWithColumns.Work work) {
-        StructType schema = table.schema();
-        for (String added : new String[] {column, column + REASON}) {
-            if (schema.getFieldIndex(added).isDefined()) {
-                throw RunException.input("Invalid column: %s (the table has one already; name another)", added);
-            }
-        }
+    private InferenceRows prompts(TableColumns columns, Resolved prompt) {
+        Map<String, String> paths = new TreeMap<>();
+        parts(columns).forEach((role, part) -> paths.put(role, part.path()));
+        paths.values().remove(prompt.path());
+        return new InferenceRows(prompt.path(), paths, hasTemplate());
+    }
+
+    /** The columns of the table that add to the prompt, by role. */
+    private Map<String, Resolved> parts(TableColumns columns) {
+        Map<String, String> wanted = new TreeMap<>(hasTemplate() ? InferenceRows.STANDARD_PARTS : Map.of());
+        wanted.putAll(InferenceRows.promptParts(model.columns()));
+        Map<String, Resolved> parts = new TreeMap<>();
+        wanted.forEach((role, name) -> columns.find(name).ifPresent(part -> parts.put(role, part)));
+        return parts;
+    }
+
+    private boolean hasTemplate() {
+        return model.spec().prompts() instanceof PromptRecipe.Chat;
+    }
+
+    private Dataset<Row> mapped(
+            Dataset<Row> table, List<Resolved> inputs, StructType result, RowsWithColumns.Work work) {
+        model.requireLanguageModel();
+        Column[] read = Stream.concat(inputs.stream(), parts(TableColumns.of(table)).values().stream())
+                .map(Resolved::field)
+                .distinct()
+                .map(field -> functions.col("`" + field.name().replace("`", "``") + "`"))
+                .toArray(Column[]::new);
         Broadcast<Message<InferenceModel>> sent = JavaSparkContext.fromSparkContext(
                         table.sparkSession().sparkContext())
                 .broadcast(new Message<>(model));
         String name = key;
-        return table.mapPartitions(
-                (MapPartitionsFunction<Row, Row>)
-                        rows -> new RowsWithColumns(rows, sent.value().value(), name, work),
-                Encoders.row(schema.add(column, type, true).add(column + REASON, DataTypes.StringType, true)));
-    }
-
-    /** Place of a column of texts. */
-    private static int text(Dataset<Row> table, String column) {
-        StructType schema = table.schema();
-        if (schema.getFieldIndex(column).isEmpty()) {
-            throw RunException.input(
-                    "Unknown column: %s (the table has %s)", column, String.join(", ", schema.fieldNames()));
-        }
-        if (!schema.apply(column).dataType().equals(DataTypes.StringType)) {
-            throw RunException.input(
-                    "Invalid column: %s is %s (must be text)",
-                    column, schema.apply(column).dataType().simpleString());
-        }
-        return schema.fieldIndex(column);
+        return table.withColumn(name, functions.to_json(functions.struct(read)))
+                .mapPartitions(
+                        (MapPartitionsFunction<Row, Row>)
+                                rows -> new RowsWithColumns(rows, sent.value().value(), name, work),
+                        Encoders.row(result));
     }
 }

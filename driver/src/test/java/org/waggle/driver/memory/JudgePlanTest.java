@@ -22,7 +22,8 @@ class JudgePlanTest {
 
     private JudgePlan plan(String reward) throws IOException {
         return new JudgePlan(
-                new ShippedRecipe("arithmetic-grpo.yaml").read(List.of("evaluators={}", "rewards.other=" + reward)), storage);
+                new ShippedRecipe("arithmetic-grpo.yaml").read(List.of("evaluators={}", "rewards.other=" + reward)),
+                storage);
     }
 
     private JudgePlan wrapped(String model) throws IOException {

@@ -18,8 +18,9 @@ import org.waggle.executor.policy.OpenPolicy;
  *
  * @param model its files and prompt settings
  * @param precision type of its weights and activations
+ * @param columns the columns of its training data by role; empty if they are unknown
  */
-public record InferenceModel(Model model, Precision precision) implements Serializable {
+public record InferenceModel(Model model, Precision precision, Map<String, String> columns) implements Serializable {
     private static final int HEAD_CHUNK_TOKENS = 1024;
 
     /** Returns its shape, files and prompt settings. */
@@ -29,12 +30,12 @@ public record InferenceModel(Model model, Precision precision) implements Serial
 
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
-        return new InferenceModel(model, other);
+        return new InferenceModel(model, other, columns);
     }
 
     /** Passes text prompts to the model without a chat template. */
     public InferenceModel plain() {
-        return new InferenceModel(model.with(new PromptRecipe.Plain()), precision);
+        return new InferenceModel(model.with(new PromptRecipe.Plain()), precision, columns);
     }
 
     /**
@@ -51,7 +52,8 @@ public record InferenceModel(Model model, Precision precision) implements Serial
         return new InferenceModel(
                 model.with(
                         new PromptRecipe.Chat(system.isEmpty() ? saved.system() : system, merged, saved.toolFormat())),
-                precision);
+                precision,
+                columns);
     }
 
     /**

@@ -37,10 +37,12 @@ public record ModelLoader(Storage storage, Precision fallback) {
     public InferenceModel read(String source, ModelChoice choice) {
         Path folder = new RunFolders(storage).modelFolder(source, choice);
         Model model = new ModelFolder(storage, folder).model(folder.getName(), new PromptRecipe.Plain());
-        ModelSpec spec = model.spec().with(new SavedSettings(storage, folder).prompts(model.spec()));
+        SavedSettings saved = new SavedSettings(storage, folder);
+        ModelSpec spec = model.spec().with(saved.prompts(model.spec()));
         // A run logged the hints about its own model when it began.
         List<String> hints = folder.equals(storage.qualified(source)) ? model.hints() : List.of();
-        return new InferenceModel(new Model(spec, model.weights(), model.base(), hints), precision(source));
+        return new InferenceModel(
+                new Model(spec, model.weights(), model.base(), hints), precision(source), saved.columns());
     }
 
     /** Reads a model for a recipe's evaluators, with that recipe's prompt settings. */

@@ -14,6 +14,7 @@ import org.waggle.common.recipe.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ChatTemplate;
 
 /**
@@ -26,6 +27,7 @@ public record SavedSettings(Storage storage, Path folder) {
     /** Present only where the prompt settings differ from what the model's other files imply. */
     static final String PROMPTS_FILE = "waggle_prompts.yaml";
 
+    private static final String COLUMNS_FILE = "waggle_columns.yaml";
     private static final String PRECISION_FILE = "waggle_precision.txt";
 
     static Optional<String> promptsFile(ModelSpec spec) {
@@ -77,6 +79,25 @@ public record SavedSettings(Storage storage, Path folder) {
         storage.replace(
                 new Path(folder, PRECISION_FILE),
                 precision.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the columns of the data that the model was trained on, by role; empty if they are unknown. */
+    public Map<String, String> columns() {
+        return Optional.of(new Path(folder, COLUMNS_FILE))
+                .filter(storage::exists)
+                .or(() -> new ModelFolder(storage, folder).run().map(RunFolder::recipe))
+                .map(file -> StoredPrompts.columns(
+                        Storage.shown(file), new String(storage.read(file), StandardCharsets.UTF_8)))
+                .orElse(Map.of());
+    }
+
+    /** Records the columns if any of them adds to the prompt. */
+    public void saveColumns(Map<String, String> columns) {
+        if (columns.keySet().stream().anyMatch(RowTask::isPromptPart)) {
+            storage.replace(
+                    new Path(folder, COLUMNS_FILE),
+                    StoredPrompts.writeColumns(columns).getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     private Optional<String> text(String name) {

@@ -160,7 +160,8 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                 && !Set.of(PROMPT, MESSAGES, TOOLS, HISTORY, TEMPLATE_VARIABLES).contains(role);
     }
 
-    private static boolean extendsText(String role) {
+    /** Whether a role is added to the text of the prompt. */
+    static boolean extendsText(String role) {
         return Set.of(CONTEXT, INPUT, CHOICES).contains(role) || role.startsWith(CHOICE);
     }
 

@@ -61,9 +61,8 @@ class SharedModelsTest {
     @Test
     void aTaskWithAGpuDoesNotGetTheCopyOnTheCpu() {
         hold().close();
-        assertThatThrownBy(() -> on(OptionalInt.of(0)).hold("judge", 1, files -> {
-                    throw new IllegalStateException("loaded again");
-                }))
-                .hasMessage("loaded again");
+        assertThatThrownBy(() -> on(OptionalInt.of(0))
+                        .hold("judge", 1, files -> new ModelLoader(files).read("gone", ModelChoice.NEWEST)))
+                .hasMessage("Cannot read gone: there is no such folder");
     }
 }

@@ -4,15 +4,12 @@ package org.waggle.driver.dataset.schema;
 public class BadRow extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final String reason;
-
     public BadRow(String format, Object... arguments) {
-        super(null, null, false, false);
-        this.reason = format.formatted(arguments);
+        super(format.formatted(arguments), null, false, false);
     }
 
     /** What is wrong with the row, such as {@code column 'answer' is null}. */
     public String reason() {
-        return reason;
+        return String.valueOf(getMessage());
     }
 }
