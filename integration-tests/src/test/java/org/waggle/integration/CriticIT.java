@@ -27,7 +27,7 @@ class CriticIT {
             checkpoints: {every: 1, keep-last: 9}
             phases:
               - {type: sft, steps: 30, batch-size: 32, optimizer: {learning-rate: 3e-3}}
-              - {type: ppo, steps: 4, problems: 16, rewards: {sum: {type: column, name: answer}}, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
+              - {type: ppo, steps: 4, problems: 256, rewards: {sum: {type: column, name: answer}}, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
             """;
 
     private static final Path EARLIER = Path.of("src/test/resources/critic-without-bias");

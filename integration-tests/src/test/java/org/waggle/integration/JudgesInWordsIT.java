@@ -1,15 +1,18 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.driver.metrics.MetricsLine;
 
 /** A language model learns to say yes to small digits and no to large ones, and then judges a policy by that. */
 class JudgesInWordsIT {
@@ -79,7 +82,11 @@ class JudgesInWordsIT {
 
     @Test
     void aJudgeThatIsNotThereIsToldBeforeARunBegins() throws IOException {
-        assertThat(checked("policy"))
+        Waggle.Outcome untrained =
+                Waggle.run("check", write(judge("policy", "")).toString(), "--set", "phases.warm-up.model=judge");
+        assertThat(untrained.code()).isEqualTo(2);
+        assertThat(untrained.err())
+                .hasLineCount(1)
                 .contains("Invalid rewards.quality.model: policy (must be trained by a phase before");
         assertThat(checked("runs/none"))
                 .contains("Cannot read runs/none: there is no such folder")
@@ -87,6 +94,36 @@ class JudgesInWordsIT {
         Waggle.Outcome values = Waggle.run(
                 "check", write("{type: model, model: %s}".formatted(model())).toString());
         assertThat(values.err()).contains("it has no values").hasLineCount(1);
+    }
+
+    /** The adapter learns to reject everything, between two phases in which the model scores the same answers. */
+    @Test
+    void aPolicyIsItsOwnJudgeAndReferenceAsEarlierPhasesLeftIt() throws IOException {
+        Path answers = Files.writeString(
+                folder.resolve("answers.jsonl"), "{\"prompt\": \"1+2=\", \"chosen\": \"3\", \"rejected\": \"4\"}");
+        Path verdicts = Files.writeString(folder.resolve("verdicts.jsonl"), """
+                {"prompt": "1+2=3?", "completion": "no"}
+                {"prompt": "1+2=4?", "completion": "no"}
+                """);
+        Path recipe = Files.writeString(
+                folder.resolve("self.yaml"), """
+                models: {policy: {path: %s, adapter: lora}}
+                task: {path: %s, held-out: 0}
+                rewards: {own: %s}
+                engine: {lanes: 1, rollout-lanes: 1, precision: float32}
+                phases:
+                  - {type: score, problems: 1}
+                  - {type: sft, steps: 8, batch-size: 2, task: {path: %s, held-out: 0}, optimizer: {learning-rate: 5e-3, schedule: {warm-up: 0}}}
+                  - {type: score, problems: 1}
+                  - {type: dpo, steps: 1, batch-size: 1}
+                """.formatted(model(), answers, judge("policy", ""), verdicts));
+
+        List<MetricsLine> lines =
+                Waggle.trained(recipe.toString(), folder.resolve("self")).metrics();
+
+        assertThat(lines.get(0).number("reward/mean")).hasValue(1);
+        assertThat(lines.get(9).number("reward/mean")).hasValue(0);
+        assertThat(lines.get(10).number("loss")).hasValueCloseTo(Math.log(2), within(1e-6));
     }
 
     private static String checked(String model) throws IOException {

@@ -29,13 +29,20 @@ public enum Choice {
     SLOTS("256 where executors have GPUs, else 64"),
     /** Tokens that are computed at once in training. */
     MICRO_BATCH("8192 where executors have GPUs, else 1024"),
+    /** Form of the verdicts that an LLM judge is trained to give. */
+    VERDICT(
+            "the form of the judge in the phase's task, else of the same reward in an earlier phase or the recipe, else the form after auto, else yes-no"),
+    /** Smallest reward of a completion that is imitated. */
+    MIN_REWARD("no minimum under a reward model or a grading LLM judge, else 1"),
+    /** Weight of a KL penalty. */
+    KL_COEFFICIENT("0.05 under a reward model or an LLM judge, else 0"),
     /** Peak learning rate of a critic's value head. */
     VALUE_LEARNING_RATE("0.2 divided by the model's hidden size"),
     /** Policy that an objective compares with. */
-    REFERENCE("none if the objective uses none, base with an adapter, else initial"),
+    REFERENCE("none if the objective uses none, base while the adapter is new, else initial"),
     /** Highest learning rate. */
     LEARNING_RATE(
-            "1e-5 up to 0.3 billion parameters, 3e-6 up to 1.5 billion, 1e-6 above; ten times that with an adapter; 1e-3 from random weights"),
+            "the rate after auto if there is one, else 1e-5 up to 0.3 billion parameters, 3e-6 up to 1.5 billion, 1e-6 above, 1e-3 from random weights; ten times that with an adapter"),
     /** What is measured on held-out problems. */
     EVALUATORS("greedy for each reward, if problems are held out"),
     /** Metric by which a checkpoint is the best. */

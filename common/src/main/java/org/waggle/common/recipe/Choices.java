@@ -2,7 +2,6 @@ package org.waggle.common.recipe;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.data.Split;
@@ -10,7 +9,6 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DefaultKeys.Undecided;
 import org.waggle.common.recipe.Surroundings.Cluster;
 import org.waggle.common.spi.Evaluator;
-import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 
 /**
@@ -27,6 +25,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
 
     /** What the key becomes; nothing if it has to be said. */
     Optional<YamlNode> of(Undecided key) {
+        TrainingChoices training = new TrainingChoices(this, key);
         return switch (key.choice()) {
             case MODEL -> only(names("models")).map(name -> text(name, key));
             case REWARD -> only(channels(key)).map(name -> text(name, key));
@@ -41,9 +40,13 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case SHARDS -> Optional.of(plain(shards(), key));
             case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
-            case VALUE_LEARNING_RATE -> Optional.of(plain(valueLearningRate(key), key));
-            case REFERENCE -> Optional.of(plain(reference(key), key));
-            case LEARNING_RATE -> Optional.of(plain(learningRate(key), key));
+            case VERDICT ->
+                Optional.of(training.verdict().orElse(plain(training.argument().orElse("yes-no"), key)));
+            case MIN_REWARD -> Optional.of(plain(training.minReward(), key));
+            case KL_COEFFICIENT -> Optional.of(plain(training.klCoefficient(), key));
+            case VALUE_LEARNING_RATE -> Optional.of(plain(training.valueLearningRate(), key));
+            case REFERENCE -> Optional.of(plain(training.reference(), key));
+            case LEARNING_RATE -> Optional.of(plain(training.learningRate(), key));
             case EVALUATORS -> Optional.of(evaluators(key));
             case BEST -> Optional.of(text(best(), key));
         };
@@ -53,7 +56,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         return known.size() == 1 ? Optional.of(known.get(0)) : Optional.empty();
     }
 
-    private List<String> names(String key) {
+    List<String> names(String key) {
         return node(key).map(YamlPath::children).orElse(List.of());
     }
 
@@ -136,59 +139,24 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
     }
 
     /** Weights of a model that is there; 0 for random ones. */
-    private long parameters(String model) {
+    long parameters(String model) {
         return at(model + ".path")
                 .map(path -> around.checkpoint(path).parameters())
                 .orElse(0L);
     }
 
-    private String reference(Undecided key) {
-        String phase = phase(key);
-        Optional<YamlNode> objective = node(phase + ".objective");
-        if (objective.isEmpty()
-                || !((Objective) records.read(Objective.class, objective.get(), phase + ".objective"))
-                        .usesReference()) {
-            return "none";
-        }
-        return isAdapted(model(phase)) ? "base" : "initial";
-    }
-
-    private String learningRate(Undecided key) {
-        String model = model(phase(key));
-        long parameters = parameters(model);
-        if (parameters == 0) {
-            return "1e-3";
-        }
-        boolean isMedium = parameters > 300_000_000 && parameters <= 1_500_000_000;
-        int exponent = parameters <= 300_000_000 ? 5 : 6;
-        return "%de-%d".formatted(isMedium ? 3 : 1, isAdapted(model) ? exponent - 1 : exponent);
-    }
-
-    /** AdamW moves every weight by about the learning rate, so a value moves by that times the hidden size. */
-    private String valueLearningRate(Undecided key) {
-        String model = model(phase(key));
-        int hidden = at(model + ".path")
-                .map(path -> around.checkpoint(path).hiddenSize())
-                .or(() -> node(model + ".hidden-size")
-                        .map(size -> (Integer) records.read(int.class, size, model + ".hidden-size")))
-                .orElse(0);
-        return hidden <= 0
-                ? "0"
-                : String.format(Locale.ROOT, "%.0e", 0.2 / hidden).replace("e-0", "e-");
-    }
-
     /** The phase that a key lies in, such as {@code phases[0]}. */
-    private static String phase(Undecided key) {
+    static String phase(Undecided key) {
         return key.path().substring(0, Math.max(0, key.path().indexOf(']') + 1));
     }
 
     /** The model of a phase; of a copy the one that it is a copy of. */
-    private String model(String phase) {
+    String model(String phase) {
         String own = "models." + at(phase + ".model").orElse("");
         return at(own + ".model").map(original -> "models." + original).orElse(own);
     }
 
-    private boolean isAdapted(String model) {
+    boolean isAdapted(String model) {
         return at(model + ".adapter.type").filter(type -> !type.equals("none")).isPresent()
                 || at(model + ".path")
                         .filter(path -> around.checkpoint(path).isAdapter())
@@ -225,11 +193,11 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         return evaluators.get(0) + "/" + first.metrics().first();
     }
 
-    private Optional<YamlNode> node(String path) {
+    Optional<YamlNode> node(String path) {
         return YamlPath.parse(path).flatMap(steps -> steps.in(recipe));
     }
 
-    private Optional<String> at(String path) {
+    Optional<String> at(String path) {
         return node(path)
                 .flatMap(node -> node instanceof YamlNode.Scalar value && !value.missing()
                         ? Optional.of(value.text())

@@ -92,7 +92,10 @@ final class DefaultKeys {
             if (said != null && said.missing()) {
                 throw RecordReader.missing(place, said, key.doc());
             }
-            if (key.choice().isPresent() && (said == null || isAuto(said))) {
+            if (key.choice().isPresent()
+                    && (said == null
+                            ? key.otherwise().isEmpty()
+                            : isAuto(key.choice().get(), said))) {
                 undecided.add(new Undecided(key.choice().get(), type, mapping, key.name(), place));
                 continue;
             }
@@ -105,8 +108,10 @@ final class DefaultKeys {
         }
     }
 
-    private static boolean isAuto(YamlNode said) {
-        return said instanceof YamlNode.Scalar word && word.text().equals("auto");
+    private static boolean isAuto(Choice choice, YamlNode said) {
+        return said instanceof YamlNode.Scalar word
+                && (word.text().equals("auto")
+                        || TrainingChoices.argument(choice, word).isPresent());
     }
 
     /** A component's keys; what stands for one is written out first. */
@@ -193,7 +198,7 @@ final class DefaultKeys {
                         .flatMap(name -> schema.component(wanted, name))
                         .orElse(null)
                 : wanted;
-        if (changed.isEmpty() || record == null || !record.isRecord()) {
+        if (changed.isEmpty() || record == null || !record.isRecord() || schema.impliesAnother(wanted, record, own)) {
             return said;
         }
         Map<String, YamlNode> others = changed.get().values();

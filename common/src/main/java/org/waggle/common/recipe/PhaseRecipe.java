@@ -1,6 +1,7 @@
 package org.waggle.common.recipe;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,23 @@ public interface PhaseRecipe extends Component {
     /** Whether it trains on completions that its task's query gives, instead of drawing them. */
     default boolean replays() {
         return false;
+    }
+
+    /** False if it only samples or scores, and is not meant to make updates. */
+    default boolean trains() {
+        return true;
+    }
+
+    /** Whether one of its rewards calls the model that it trains; never in a swarm, whose nodes differ. */
+    default boolean judgesItself(Recipe recipe) {
+        Set<String> called = new HashSet<>();
+        for (Reward reward : (rewards().isEmpty() ? recipe.rewards() : rewards()).values()) {
+            reward.asking(name -> {
+                called.add(name);
+                return name;
+            });
+        }
+        return signals().contains(TrainingSignal.REWARDS) && recipe.nodes().isEmpty() && called.contains(model());
     }
 
     /** Number of steps. */

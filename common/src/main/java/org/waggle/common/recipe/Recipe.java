@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Auto;
@@ -240,15 +241,26 @@ public record Recipe(
     }
 
     /**
-     * The recipe cut where phases begin to train another model: one for each part, in their order. A part that trains a
-     * judge measures nothing, as evaluators ask a model to write.
+     * The recipe cut where phases begin to train another model, and before a phase whose model judges itself, as a
+     * judge is loaded from a checkpoint: one for each part, in their order. A part that trains a judge measures
+     * nothing, as evaluators ask a model to write.
      */
     public List<Recipe> parts() {
+        return parts(step -> true);
+    }
+
+    /**
+     * As {@link #parts()}, but a model that judges itself is cut only after steps that have, or will get, a checkpoint.
+     */
+    public List<Recipe> parts(IntPredicate isSaved) {
         List<Recipe> parts = new ArrayList<>();
         int from = 0;
+        int step = 0;
         for (int to = 1; to <= phases.size(); to++) {
+            step += phases.get(to - 1).steps();
             if (to == phases.size()
-                    || !phases.get(to).model().equals(phases.get(from).model())) {
+                    || !phases.get(to).model().equals(phases.get(from).model())
+                    || (phases.get(to).judgesItself(this) && isSaved.test(step))) {
                 parts.add(with(name, phases.subList(from, to)));
                 from = to;
             }

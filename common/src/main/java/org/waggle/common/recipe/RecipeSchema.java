@@ -125,6 +125,17 @@ final class RecipeSchema {
         return all.size() == 1 ? Optional.of(all.get(0).component()) : Optional.empty();
     }
 
+    /** Whether a map without a type has a path, which the usual component takes and the given one lacks. */
+    boolean impliesAnother(Class<?> axis, Class<?> component, YamlNode.Mapping mapping) {
+        if (!axis.isInterface() || usual(axis).isEmpty()) {
+            return false;
+        }
+        String name = abbreviations(axis).get(0).key().name();
+        return name.equals("path")
+                && mapping.values().containsKey(name)
+                && keys(component).stream().noneMatch(key -> key.name().equals(name));
+    }
+
     /** What else a text alone can be that is no name on the axis, for messages; empty if nothing. */
     String orPath(Class<?> axis, String name) {
         return abbreviations(axis).stream()

@@ -21,4 +21,9 @@ public interface Composer extends Component {
     default String objection(Collection<String> channels) {
         return "";
     }
+
+    /** False if the channel has no effect on the composed reward, and is only logged. */
+    default boolean uses(String channel) {
+        return true;
+    }
 }

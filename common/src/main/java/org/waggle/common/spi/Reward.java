@@ -13,6 +13,21 @@ import org.waggle.common.data.Scores;
  */
 @FunctionalInterface
 public interface Reward extends Component {
+    /** Where scores come from; some defaults and hints depend on it. */
+    enum Kind {
+        /** A rule or a program. */
+        RULE,
+        /** A model that passes (1) or fails (0) a completion. */
+        LEARNED_VERDICT,
+        /** A model that scores on a scale with no value for "correct". */
+        LEARNED_SCORE
+    }
+
+    /** Returns where its scores come from. */
+    default Kind kind() {
+        return Kind.RULE;
+    }
+
     /**
      * One finite score for each completion of the group, in their order.
      *

@@ -1,6 +1,7 @@
 package org.waggle.driver.hint;
 
 import java.util.Optional;
+import org.waggle.common.recipe.PhaseRecipe;
 
 /** No group has two different rewards, so no completion is better than its siblings. */
 record EqualRewards() implements Hint {
@@ -10,5 +11,14 @@ record EqualRewards() implements Hint {
                 ? Optional.of("every group has equal rewards: nothing to learn from; make the task easier or harder,"
                         + " or raise group-size")
                 : Optional.empty();
+    }
+
+    /** A single completion has no siblings, and a critic is a baseline without them. */
+    @Override
+    public boolean appliesTo(PhaseRecipe phase) {
+        boolean onlyScores = !phase.trains() && phase.sampling().isEmpty();
+        return !onlyScores
+                && phase.completionsPerStep() != phase.problemsPerStep()
+                && phase.objective().values() == 0;
     }
 }

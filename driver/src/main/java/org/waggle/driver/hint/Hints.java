@@ -3,6 +3,7 @@ package org.waggle.driver.hint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
@@ -16,6 +17,7 @@ public final class Hints {
             new DroppedSamples(),
             new DroppedMeasurements(),
             new EqualRewards(),
+            new NothingSelected(),
             new AllCutOff(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
@@ -23,6 +25,13 @@ public final class Hints {
 
     private final Map<String, Recent> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
+
+    private final Map<String, PhaseRecipe> phases = new HashMap<>();
+
+    /** Watches a run with these phases; lines of any other phase get every hint. */
+    public Hints(List<PhaseRecipe> phases) {
+        phases.forEach(phase -> this.phases.put(phase.name(), phase));
+    }
 
     private record Symptom(String node, String phase, Hint hint) {}
 
@@ -33,7 +42,13 @@ public final class Hints {
      */
     public List<String> next(MetricsLine line) {
         Recent recent = remember(line);
-        return ALL.stream()
+        PhaseRecipe phase = phases.get(line.phase());
+        List<Hint> seen = ALL.stream()
+                .filter(hint -> (phase == null || hint.appliesTo(phase))
+                        && hint.seenIn(recent).isPresent())
+                .toList();
+        return seen.stream()
+                .filter(hint -> seen.stream().noneMatch(hint::followsFrom))
                 .flatMap(hint -> hint
                         .seenIn(recent)
                         .filter(text -> begins(new Symptom(line.node(), line.phase(), hint), line.step()))

@@ -10,14 +10,15 @@ record LossZero() implements Hint {
     @Override
     public Optional<String> seenIn(Recent recent) {
         boolean still = recent.nowIs("loss", loss -> loss == 0)
-                && recent.now("grad_norm").orElse(0) == 0
-                && !recent.nowIs("frac_reward_zero_std", share -> share >= 1);
-        if (!still) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                recent.nowIs("selected_ratio", share -> share == 0)
-                        ? "loss is 0, no sample was selected: nothing is trained on; loosen the phase's selector"
-                        : "loss is 0, so is the gradient: nothing is learned; look at advantage, objective and loss mask");
+                && recent.now("grad_norm").orElse(0) == 0;
+        return still
+                ? Optional.of(
+                        "loss is 0, so is the gradient: nothing is learned; look at advantage, objective and loss mask")
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean followsFrom(Hint other) {
+        return other instanceof EqualRewards;
     }
 }

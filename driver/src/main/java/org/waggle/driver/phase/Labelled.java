@@ -41,7 +41,7 @@ public record Labelled(
         @Default("binary-cross-entropy") @Doc("Loss that is descended; one that reads labels.")
         Objective objective,
 
-        @Default("{learning-rate: 1e-5, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
+        @Default("{learning-rate: auto 1e-5, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
         OptimizerRecipe optimizer,
 
         @Default("recipe") @Doc("Where its training problems come from; evaluators ask those of the recipe.")

@@ -38,7 +38,7 @@ public record Pairs(
         @Auto(Choice.REFERENCE) @Doc("Policy that the objective compares with.")
         ReferenceRecipe reference,
 
-        @Default("{learning-rate: 1e-6, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
+        @Default("{learning-rate: auto 1e-6, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
         OptimizerRecipe optimizer,
 
         @Default("20") @Doc("Steps between evaluations; 0 evaluates at the end only.")

@@ -135,6 +135,11 @@ public record Reinforcement(
     }
 
     @Override
+    public boolean trains() {
+        return !(selector instanceof None);
+    }
+
+    @Override
     public int updatesPerStep() {
         return epochs * miniBatches;
     }

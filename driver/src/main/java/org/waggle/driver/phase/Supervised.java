@@ -34,7 +34,7 @@ public record Supervised(
         @Default("cross-entropy") @Doc("Loss that is descended.")
         Objective objective,
 
-        @Default("{learning-rate: 2e-5, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
+        @Default("{learning-rate: auto 2e-5, schedule: {shape: linear, warm-up: 10}}") @Doc("How updates are made.")
         OptimizerRecipe optimizer,
 
         @Default("20") @Doc("Steps between evaluations; 0 evaluates at the end only.")

@@ -3,6 +3,8 @@ package org.waggle.driver.progress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.metrics.Outcome;
@@ -14,11 +16,18 @@ import org.waggle.driver.metrics.Outcome;
  * @param run the run folder, as the person would type it
  * @param checkpoint the newest checkpoint's model folder
  * @param lines metrics of the run, in order
+ * @param training names of the phases that are meant to make updates
  * @param effort what this process did
  * @param question what to try the model on, as generate takes it on a command line
  */
 public record ClosingSummary(
-        String name, String run, String checkpoint, List<MetricsLine> lines, Effort effort, String question) {
+        String name,
+        String run,
+        String checkpoint,
+        List<MetricsLine> lines,
+        List<String> training,
+        Effort effort,
+        String question) {
     /**
      * What this process did of a run that another may have begun.
      *
@@ -35,7 +44,8 @@ public record ClosingSummary(
                   report      %s/report.html
 
                 Try next:
-                %s""".formatted(done(), accuracies(), new NodeTable(lines).text(), checkpoint, run, commands());
+                %s""".formatted(
+                done(), withoutUpdates() + accuracies(), new NodeTable(lines).text(), checkpoint, run, commands());
     }
 
     private String done() {
@@ -45,6 +55,20 @@ public record ClosingSummary(
         }
         String part = effort.steps() == steps ? "" : "the last %d of ".formatted(effort.steps());
         return "Done: %s, %s%d steps in %s.".formatted(name, part, steps, NumberText.duration(effort.took()));
+    }
+
+    /** Only a step with an update logs a gradient norm. */
+    private String withoutUpdates() {
+        Set<String> updated = lines.stream()
+                .filter(line -> line.number("grad_norm").isPresent())
+                .map(MetricsLine::phase)
+                .collect(Collectors.toSet());
+        return training.stream()
+                .filter(phase -> !updated.contains(phase))
+                .map(
+                        "  warning     phase %s made no update: no completion was selected; check its rewards and selector\n"
+                                ::formatted)
+                .collect(Collectors.joining());
     }
 
     private String accuracies() {

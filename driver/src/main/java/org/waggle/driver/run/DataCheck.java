@@ -17,6 +17,7 @@ import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
+import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -69,7 +70,7 @@ public final class DataCheck implements AutoCloseable {
                 });
             }
         }
-        Stream.of(PromptDay.told(opened, models), EvaluationStage.fewer(opened))
+        Stream.of(PromptDay.told(opened, models), EvaluationStage.fewer(opened), RewardHacking.hint(opened))
                 .filter(hint -> !hint.isEmpty())
                 .forEach(hint -> log.accept("hint: " + hint));
         return all;

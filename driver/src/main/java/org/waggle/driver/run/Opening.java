@@ -13,6 +13,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
@@ -31,6 +32,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         screen.say(size(session, finished));
         tellPlacement(session);
         showExamples(session, finished);
+        hint(RewardHacking.hint(session.context().recipe()));
         hint(PromptDay.told(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
         if (finished == 0) {

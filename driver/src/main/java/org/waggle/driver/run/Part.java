@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe;
@@ -36,16 +37,31 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
      * @param checkpoint folder of the checkpoint after a step
      */
     static List<Part> of(Recipe recipe, IntFunction<Path> checkpoint) {
+        return of(recipe, checkpoint, step -> true);
+    }
+
+    /**
+     * The parts of a run that may have begun.
+     *
+     * @param isSaved see {@link Recipe#parts(IntPredicate)}
+     */
+    static List<Part> of(Recipe recipe, IntFunction<Path> checkpoint, IntPredicate isSaved) {
+        String previous = "";
         List<Part> parts = new ArrayList<>();
         Map<String, String> folders = published(recipe);
         int from = 0;
-        for (Recipe own : recipe.parts()) {
+        for (Recipe own : recipe.parts(isSaved)) {
             String model = own.phases().get(0).model();
             int to = from + own.totalSteps();
-            String before =
-                    folders.get(recipe.models().get(model) instanceof ModelRecipe.Copy copy ? copy.model() : model);
+            String before = folders.get(
+                    recipe.models().get(model) instanceof ModelRecipe.Copy copy && !model.equals(previous)
+                            ? copy.model()
+                            : model);
             Recipe goingOn =
                     before == null ? own : own.with(own.seed(), own.trained().asTrained(before));
+            if (own.phases().get(0).judgesItself(own) && goingOn.trained() instanceof Pretrained start) {
+                folders.put(model, start.path());
+            }
             Part part = new Part(withJudges(goingOn, folders, asksRewards(own)), from, to, Map.copyOf(folders));
             // Now rather than when the phase begins.
             own.phases().stream()
@@ -54,6 +70,7 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
             parts.add(part);
             folders.put(model, new Path(checkpoint.apply(to), model).toString());
             from = to;
+            previous = model;
         }
         return parts;
     }

@@ -49,7 +49,7 @@ final class RunJournal implements Journal {
     private final Trackers trackers;
     private final RunCheckpoints checkpoints;
     private final ResidentMemory memory;
-    private final Hints hints = new Hints();
+    private final Hints hints;
     private final StopSignal stop;
     private final List<MetricsLine> lines;
     private @Nullable Unsaved unsaved;
@@ -73,6 +73,7 @@ final class RunJournal implements Journal {
         this.memory = instruments.memory();
         this.stop = instruments.stop();
         this.lines = new ArrayList<>(lines);
+        this.hints = new Hints(recipe.phases());
         lines.forEach(hints::next);
     }
 

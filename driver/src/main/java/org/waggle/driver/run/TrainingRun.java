@@ -21,6 +21,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
@@ -221,7 +222,9 @@ public final class TrainingRun {
     }
 
     private Finished attempt(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        List<Part> parts = Part.of(recipe, store::folder);
+        // Earlier releases ended fewer parts, and kept no checkpoint for the others.
+        List<Part> parts =
+                Part.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
         Set<Integer> lasting = parts.stream().map(Part::to).collect(Collectors.toSet());
         for (Part part : parts.subList(0, parts.size() - 1)) {
             if (newest(store) < part.to()) {
@@ -353,6 +356,10 @@ public final class TrainingRun {
                         Storage.shown(folder.root()),
                         Storage.shown(checkpoints.models(recipe.totalSteps()).get(0)),
                         lines,
+                        recipe.phases().stream()
+                                .filter(PhaseRecipe::trains)
+                                .map(PhaseRecipe::name)
+                                .toList(),
                         effort,
                         session.models().get(0).spec().shape().speaks()
                                 ? Shell.line(

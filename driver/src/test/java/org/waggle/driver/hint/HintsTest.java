@@ -24,7 +24,7 @@ class HintsTest {
     private static final String UNREWARDED = "no completion was rewarded for 5 steps: the task is too hard as it is, or"
             + " the reward doesn't find the answers; read the samples, try a longer warm-up or easier problems";
 
-    private final Hints hints = new Hints();
+    private final Hints hints = new Hints(List.of());
 
     @Test
     void aHealthyStepGivesNone() {
@@ -89,10 +89,10 @@ class HintsTest {
     }
 
     @Test
-    void lossZeroWithoutASampleNamesTheSelector() {
-        assertThat(next(1, Map.of("loss", 0.0, "selected_ratio", 0.0)))
+    void aStepWithoutASampleNamesTheSelector() {
+        assertThat(next(1, Map.of("selected_ratio", 0.0)))
                 .containsExactly(
-                        "loss is 0, no sample was selected: nothing is trained on; loosen the phase's selector");
+                        "no sample was selected: nothing is trained on; compare the rewards with what the phase's selector requires");
     }
 
     @Test

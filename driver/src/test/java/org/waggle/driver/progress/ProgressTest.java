@@ -157,12 +157,13 @@ class ProgressTest {
                         """);
     }
 
-    private static String summary(List<MetricsLine> lines, int stepsNow) {
+    private static String summary(List<MetricsLine> lines, int stepsNow, String... training) {
         return new ClosingSummary(
                         "arithmetic-grpo",
                         "runs/my run",
                         "runs/my run/checkpoints/step-000340/policy",
                         lines,
+                        List.of(training),
                         new ClosingSummary.Effort(stepsNow, Duration.ofSeconds(252)),
                         "47+35=")
                 .text();
@@ -213,5 +214,17 @@ class ProgressTest {
 
         assertThat(before).contains("step 1");
         assertThat(bytes.toString(StandardCharsets.UTF_8)).isEqualTo(before);
+    }
+
+    @Test
+    void aTrainingPhaseWithoutAnUpdateIsNamed() {
+        List<MetricsLine> lines = List.of(
+                new MetricsLine(1, "sft", "policy", 1, Map.of("grad_norm", 0.5), List.of()),
+                new MetricsLine(2, "sample", "policy", 1, Map.of(), List.of()),
+                new MetricsLine(3, "raft", "policy", 1, Map.of(), List.of()));
+
+        assertThat(summary(lines, 3, "sft", "raft"))
+                .contains("phase raft made no update")
+                .containsOnlyOnce("warning");
     }
 }

@@ -141,7 +141,7 @@ class ShortRecipeTest {
                 .isEqualTo(new ReferenceRecipe.Initial());
         assertThat(grpo("phases.grpo.objective.kl-coefficient=0.1", "models.policy.adapter=lora")
                         .reference())
-                .isEqualTo(new ReferenceRecipe.Base());
+                .isEqualTo(new ReferenceRecipe.Initial());
     }
 
     @Test

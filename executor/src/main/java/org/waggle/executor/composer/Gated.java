@@ -53,4 +53,9 @@ public record Gated(
                 ? composer.objection(channels)
                 : "channel %s (must be one of the rewards %s)".formatted(channel, new TreeSet<>(channels));
     }
+
+    @Override
+    public boolean uses(String other) {
+        return channel.equals(other) || composer.uses(other);
+    }
 }

@@ -49,4 +49,9 @@ public record WeightedSum(
                 ? ""
                 : "weights of %s (must be of every reward and no other: %s)".formatted(weights.keySet(), rewards);
     }
+
+    @Override
+    public boolean uses(String channel) {
+        return weights.getOrDefault(channel, 0.0) != 0;
+    }
 }

@@ -1,5 +1,7 @@
 package org.waggle.executor.objective;
 
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.TokenArrays;
@@ -28,7 +30,10 @@ public record ClippedRatio(
         @Default("0.2") @Doc("Distance of the upper bound of the ratio from 1, > 0.")
         double clipHigh,
 
-        @Default("0") @Doc("Weight of the KL penalty to the reference policy, at least 0; 0 needs no reference.")
+        @Default("0")
+        @Auto(Choice.KL_COEFFICIENT)
+        @Doc(
+                "Weight of the KL penalty to the reference policy, at least 0; 0 needs no reference. auto is 0.05 under a reward model or an LLM judge, else 0.")
         double klCoefficient)
         implements TokenObjective {
     /** Checks every range. */

@@ -28,6 +28,11 @@ public record Inverted(@Doc("The other reward.") Reward reward) implements Rewar
     }
 
     @Override
+    public Kind kind() {
+        return reward.kind();
+    }
+
+    @Override
     public boolean hasTimeLimit() {
         return reward.hasTimeLimit();
     }

@@ -2,7 +2,8 @@ package org.waggle.executor.selector;
 
 import java.util.Comparator;
 import java.util.List;
-import org.waggle.common.data.Default;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
@@ -17,7 +18,7 @@ import org.waggle.common.spi.GroupSelector;
  */
 @Doc("Trains on the best completion of each group, the first of equals (RAFT).")
 public record BestOfGroup(
-        @Default("1") @Doc("Smallest reward of a best completion: a group whose best has less is skipped.")
+        @Auto(Choice.MIN_REWARD) @Doc("Smallest reward of a best completion: a group whose best has less is skipped.")
         double minReward)
         implements GroupSelector {
     private static final Comparator<SampleSummary> BEST =

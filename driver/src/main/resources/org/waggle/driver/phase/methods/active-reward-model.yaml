@@ -3,7 +3,7 @@ paper: Making RL with Preference-based Feedback Efficient via Randomization, arX
 keys:
   type: pairs
   objective: {type: bradley-terry, heads: 8}
-  optimizer: {learning-rate: 1e-5}
+  optimizer: {learning-rate: auto 1e-5}
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}

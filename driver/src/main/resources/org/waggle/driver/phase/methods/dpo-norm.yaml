@@ -3,4 +3,4 @@ paper: TÜLU 3, arXiv:2411.15124
 keys:
   type: pairs
   objective: {type: dpo, beta: 5, length-normalized: true}
-  optimizer: {learning-rate: 5e-7}
+  optimizer: {learning-rate: auto 5e-7}

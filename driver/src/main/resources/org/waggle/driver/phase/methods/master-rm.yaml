@@ -3,5 +3,5 @@ paper: One Token to Fool LLM-as-a-Judge, arXiv:2507.08794
 keys:
   type: sft
   batch-size: 128
-  optimizer: {learning-rate: 5e-6}
+  optimizer: {learning-rate: auto 5e-6}
   task: {type: judgements, beginnings: 0.11}

@@ -3,7 +3,7 @@ paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.0
 keys:
   type: pairs
   objective: bradley-terry
-  optimizer: {learning-rate: 1.4e-5}
+  optimizer: {learning-rate: auto 1.4e-5}
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}

@@ -7,4 +7,4 @@ keys:
   advantage: gae
   selector: all
   epochs: 4
-  objective: actor-critic
+  objective: {type: actor-critic, policy: {type: clipped-ratio, kl-coefficient: auto}}

@@ -3,4 +3,4 @@ paper: InstructGPT, arXiv:2203.02155
 keys:
   type: pairs
   objective: bradley-terry
-  optimizer: {learning-rate: 1e-5}
+  optimizer: {learning-rate: auto 1e-5}

@@ -3,3 +3,4 @@ paper: Back to Basics, arXiv:2402.14740
 keys:
   type: rl
   advantage: leave-one-out
+  objective: {type: clipped-ratio, kl-coefficient: auto}

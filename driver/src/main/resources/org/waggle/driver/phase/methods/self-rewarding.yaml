@@ -15,4 +15,4 @@ keys:
       GROUP BY prompt, chat
       HAVING max(reward) > min(reward)
       ORDER BY prompt, chat
-  optimizer: {learning-rate: 5e-7, schedule: {shape: cosine, warm-up: 10}}
+  optimizer: {learning-rate: auto 5e-7, schedule: {shape: cosine, warm-up: 10}}

@@ -3,7 +3,7 @@ paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 keys:
   type: rl
   steps: 1
-  rewards: {right: verdict}
+  rewards: {right: {type: verdict, form: auto}}
   task:
     type: judgements
     beginnings: 0

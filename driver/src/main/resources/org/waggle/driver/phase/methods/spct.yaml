@@ -4,5 +4,5 @@ keys:
   type: rl
   allocator: 4
   task: {type: judgements, beginnings: 0}
-  rewards: {right: {type: verdict, form: grade}}
+  rewards: {right: {type: verdict, form: auto grade}}
   objective: {kl-coefficient: 0.08}

@@ -22,4 +22,4 @@ keys:
       GROUP BY prompt, chat
       HAVING max(reward) FILTER (WHERE is_present OR is_future) > min(reward) FILTER (WHERE is_present OR is_past)
       ORDER BY prompt, chat
-  optimizer: {learning-rate: 5e-7, schedule: {shape: cosine, warm-up: 10}}
+  optimizer: {learning-rate: auto 5e-7, schedule: {shape: cosine, warm-up: 10}}

@@ -13,5 +13,5 @@ keys:
       GROUP BY group_id, prompt, chat, answer
       HAVING min(rewards['right']) < 1
       ORDER BY prompt, chat, answer
-  rewards: {right: verdict}
+  rewards: {right: {type: verdict, form: auto}}
   objective: {kl-coefficient: 0.04}

@@ -2,7 +2,7 @@ about: DPO on the policy's own replies, which a judge with several heads makes p
 paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization, arXiv:2409.11212
 keys:
   type: pairs
-  optimizer: {learning-rate: 5e-6}
+  optimizer: {learning-rate: auto 5e-6}
   task:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected, chosen_probability: chosen_probability}

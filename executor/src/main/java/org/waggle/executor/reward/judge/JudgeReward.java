@@ -210,6 +210,11 @@ public record JudgeReward(
 
     /** Each request has its own timeout and retries, which a limit for the whole group would cut short. */
     @Override
+    public Kind kind() {
+        return verdict instanceof VerdictForm.YesNo ? Kind.LEARNED_VERDICT : Kind.LEARNED_SCORE;
+    }
+
+    @Override
     public boolean hasTimeLimit() {
         return false;
     }

@@ -196,6 +196,11 @@ public record ModelReward(
     }
 
     @Override
+    public Kind kind() {
+        return Kind.LEARNED_SCORE;
+    }
+
+    @Override
     public boolean hasTimeLimit() {
         return false;
     }

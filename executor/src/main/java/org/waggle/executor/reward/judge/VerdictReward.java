@@ -2,6 +2,8 @@ package org.waggle.executor.reward.judge;
 
 import java.util.Optional;
 import java.util.Set;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -18,8 +20,12 @@ import org.waggle.common.spi.CompletionReward;
  */
 @Doc("1 if a completion ends with the right verdict, for training a judge on the task judgements; else 0.")
 public record VerdictReward(
-        @Default("yes-no") @Doc("What a verdict is, as the judge has it.")
-        VerdictForm form) implements CompletionReward {
+        @Default("yes-no")
+        @Auto(Choice.VERDICT)
+        @Doc(
+                "What a verdict is, as the judge has it; auto takes it from the phase's task, an earlier phase or the recipe.")
+        VerdictForm form)
+        implements CompletionReward {
     @Override
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of("answer");

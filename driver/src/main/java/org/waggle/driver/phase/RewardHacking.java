@@ -1,0 +1,32 @@
+package org.waggle.driver.phase;
+
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Reward;
+
+/** Finds phases that optimise a learned reward with nothing to keep the policy near its start. */
+public final class RewardHacking {
+    private RewardHacking() {}
+
+    /** Returns a hint about the first such phase; empty if there is none. */
+    public static String hint(Recipe recipe) {
+        for (PhaseRecipe phase : recipe.phases()) {
+            if (phase instanceof Reinforcement rl
+                    && rl.trains()
+                    && !rl.objective().usesReference()) {
+                List<String> learned = recipe.of(rl).rewards().entrySet().stream()
+                        .filter(channel -> channel.getValue().kind() != Reward.Kind.RULE)
+                        .map(Map.Entry::getKey)
+                        .filter(rl.composer()::uses)
+                        .toList();
+                if (!learned.isEmpty()) {
+                    return "phase %s optimises a learned reward (%s) without a KL penalty, so the policy may exploit its errors; set kl-coefficient: 0.05 if the objective has that key, and evaluate with another reward"
+                            .formatted(rl.name(), String.join(", ", learned));
+                }
+            }
+        }
+        return "";
+    }
+}

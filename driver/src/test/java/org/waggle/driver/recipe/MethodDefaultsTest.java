@@ -1,0 +1,153 @@
+package org.waggle.driver.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.RecipeWriter;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.driver.hint.Hints;
+import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.phase.Reinforcement;
+import org.waggle.driver.phase.RewardHacking;
+import org.waggle.executor.advantage.GeneralizedAdvantage;
+import org.waggle.executor.objective.ActorCritic;
+import org.waggle.executor.objective.ClippedRatio;
+import org.waggle.executor.reward.judge.VerdictForm;
+import org.waggle.executor.reward.judge.VerdictReward;
+import org.waggle.executor.selector.BestOfGroup;
+import org.waggle.executor.task.Dataset;
+
+/** Defaults and hints that depend on a phase's model, its rewards and the phases before it. */
+class MethodDefaultsTest {
+    private static final String LORA = "models.policy.adapter=lora";
+    private static final String MODEL = "rewards={quality: {type: model, model: ./rm}}";
+    private static final String JUDGE = "rewards={self: {type: judge, model: policy, question: Good}}";
+
+    private static Recipe read(String phases, String... overrides) {
+        String text = "{models: {policy: ./small}, task: addition, rewards: math, phases: [%s]}".formatted(phases);
+        return new RecipeReader(ShippedRecipe.REGISTRY, new ShippedRecipe("arithmetic-grpo.yaml"))
+                .read("my.yaml", text, List.of(overrides));
+    }
+
+    private static PhaseRecipe last(String phases, String... overrides) {
+        List<PhaseRecipe> all = read(phases, overrides).phases();
+        return all.get(all.size() - 1);
+    }
+
+    @Test
+    void theBaseIsTheReferenceOnlyWhileTheAdapterIsNew() {
+        assertThat(last("dpo", LORA).reference()).isEqualTo(new ReferenceRecipe.Base());
+        assertThat(List.of(last("sft, dpo", LORA), last("dpo, dpo", LORA), last("dpo", "models.policy.adapter=kept")))
+                .extracting(PhaseRecipe::reference)
+                .containsOnly(new ReferenceRecipe.Initial());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sft,2e-5,2e-4", "dpo,1e-6,1e-5", "reward-model,1e-5,1e-4", "polar,1.4e-5,1.4e-4", "grpo,1e-5,1e-4"})
+    void anAdapterGetsTenTimesTheDefaultRateButNotTheGivenOne(String method, double full, double adapted) {
+        assertThat(last(method).optimizer().learningRate()).isEqualTo(full);
+        assertThat(last(method, LORA).optimizer().learningRate()).isEqualTo(adapted);
+        assertThat(last(method, LORA, "phases[0].optimizer.learning-rate=3e-6")
+                        .optimizer()
+                        .learningRate())
+                .isEqualTo(3e-6);
+    }
+
+    @Test
+    void raftHasAMinimumOnlyWhereARewardMeansCorrect() {
+        assertThat(List.of(
+                        last("raft"),
+                        last("raft", JUDGE),
+                        last("raft", MODEL),
+                        last("raft", JUDGE, "rewards.self.verdict=grade")))
+                .extracting(phase -> ((BestOfGroup) ((Reinforcement) phase).selector()).minReward())
+                .containsExactly(1.0, 1.0, -1e300, -1e300);
+    }
+
+    @Test
+    void ppoAndRlooPenaliseKlUnderALearnedReward() {
+        assertThat(List.of(
+                        ((ActorCritic) last("ppo", MODEL).objective()).policy(),
+                        last("rloo", JUDGE).objective(),
+                        last("rloo").objective(),
+                        last("{type: rloo, reference: none}", MODEL).objective(),
+                        last("grpo", MODEL).objective()))
+                .extracting(objective -> ((ClippedRatio) objective).klCoefficient())
+                .containsExactly(0.05, 0.05, 0.0, 0.0, 0.0);
+    }
+
+    @Test
+    void aLearnedRewardWithoutAKlPenaltyGetsAHint() {
+        assertThat(RewardHacking.hint(read("grpo", MODEL)))
+                .startsWith("phase grpo optimises a learned reward (quality) without a KL penalty");
+        Recipe logged = read("grpo", MODEL, "rewards.math=math", "phases.grpo.composer.weights={math: 1, quality: 0}");
+        assertThat(List.of(read("grpo"), read("ppo, sample", MODEL), logged))
+                .extracting(RewardHacking::hint)
+                .containsOnly("");
+    }
+
+    @Test
+    void aStoredRecipeWithoutTheCriticsKeysKeepsItsCritic() {
+        Reinforcement ppo = (Reinforcement) last("ppo");
+        assertThat(ppo.advantage()).isEqualTo(new GeneralizedAdvantage(1, 1, true));
+        assertThat(ppo.objective().valueBias()).isTrue();
+        assertThat(ppo.objective().valueLearningRate()).isEqualTo(3e-4);
+
+        String stored = new RecipeWriter(ShippedRecipe.REGISTRY)
+                .write(read("ppo"))
+                .replaceAll(" *value-(bias|learning-rate): .*\n", "");
+        assertThat(new RecipeReader(ShippedRecipe.REGISTRY).read("recipe.yaml", stored, List.of()))
+                .isEqualTo(read("{type: ppo, objective: {value-bias: false, value-learning-rate: 0}}"));
+    }
+
+    @Test
+    void verdictsHaveTheFormOfTheJudgeInTraining() {
+        Recipe recipe = read(
+                "spct, unified-reward-think",
+                "phases.spct.task={task: addition, judge: {type: judge, model: policy, question: Good, compares: true, verdict: {type: grade, to: 5}}}");
+        assertThat(recipe.phases())
+                .extracting(phase -> phase.rewards().get("right"))
+                .containsOnly(new VerdictReward(new VerdictForm.Grade(1, 5)));
+        assertThat(last("sample, unified-reward-think", "rewards={right: {type: verdict, form: grade}}")
+                        .rewards())
+                .containsEntry("right", new VerdictReward(new VerdictForm.Grade(1, 10)));
+    }
+
+    @Test
+    void aPhaseTakesADatasetByItsPath() {
+        assertThat(last("{type: sft, task: {path: a.jsonl, max-tokens: 9}}").task())
+                .isInstanceOfSatisfying(
+                        Dataset.class, data -> assertThat(data.maxTokens()).isEqualTo(9));
+    }
+
+    @Test
+    void aPartEndsBeforeEachPhaseThatItsModelJudges() {
+        Recipe recipe = read("sft, {type: rounds, times: 2, phases: [sample, self-rewarding]}", JUDGE);
+        assertThat(recipe.parts())
+                .extracting(part -> part.phases().get(0).name())
+                .containsExactly("sft", "sample-1", "sample-2");
+        assertThat(recipe.parts(step -> step == 200)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ppo,1,1,''",
+        "reinforce-plus-plus,1,1,''",
+        "sample,0,0,''",
+        "grpo,1,0,every group has equal rewards",
+        "raft,0,0,no sample was selected"
+    })
+    void hintsFitTheMethod(String method, double equal, double selected, String expected) {
+        MetricsLine line = new MetricsLine(
+                1, method, "policy", 0, Map.of("frac_reward_zero_std", equal, "selected_ratio", selected), List.of());
+        List<String> hints = new Hints(read(method).phases()).next(line);
+        assertThat(String.join("\n", hints).replaceAll(":.*", "")).isEqualTo(expected);
+    }
+}
