@@ -54,5 +54,6 @@ phases:
     problems: 224
     sampler: {settings: {max-tokens: 2048}}
     composer: *verified
+    advantage: {lambda: 0.95}
     objective: {policy: {type: clipped-ratio, kl-coefficient: 0.05}}
     optimizer: {learning-rate: 3e-7}

@@ -19,9 +19,19 @@ arms:
       - >-
         phases.judge={type: rounds, times: 1, phases: [
         {type: score, name: labelled, model: policy, problems: 1024, rewards: {gold: gold-letters}},
-        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'labelled-1' ORDER BY prompt, chosen, rejected"}},
+        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'labelled-1'
+              ORDER BY prompt, chat, chosen, rejected"}},
         {type: score, name: fresh, model: policy, problems: 2560, rewards: {gold: gold-letters}},
-        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'fresh-1' ORDER BY prompt, chosen, rejected"}}]}
+        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'fresh-1'
+              ORDER BY prompt, chat, chosen, rejected"}}]}
   - name: reference
     recipe: ../testbeds/letter-preferences.yaml
     set:
@@ -30,9 +40,19 @@ arms:
       - >-
         phases.judge={type: rounds, times: 1, phases: [
         {type: score, name: labelled, model: policy, problems: 1024, rewards: {gold: gold-letters}},
-        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'labelled-1' ORDER BY prompt, chosen, rejected"}},
+        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'labelled-1'
+              ORDER BY prompt, chat, chosen, rejected"}},
         {type: score, name: fresh, model: policy, problems: 2560, rewards: {gold: gold-letters}},
-        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'fresh-1' ORDER BY prompt, chosen, rejected"}}]}
+        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'fresh-1'
+              ORDER BY prompt, chat, chosen, rejected"}}]}
   - name: polar
     recipe: ../testbeds/letter-preferences.yaml
     set:
@@ -49,6 +69,16 @@ arms:
         {type: sample, name: of-late, model: writer, problems: 1024, allocator: 4, rewards: {gold: gold-letters}, sampler: {settings: {max-tokens: 17}}},
         {type: polar, model: judge, steps: 100, batch-size: 64, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0},
         {type: score, name: labelled, model: policy, problems: 1024, rewards: {gold: gold-letters}},
-        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'labelled-1' ORDER BY prompt, chosen, rejected"}},
+        {type: reward-model, name: tuned, model: judge, steps: 32, batch-size: 32, optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'labelled-1'
+              ORDER BY prompt, chat, chosen, rejected"}},
         {type: score, name: fresh, model: policy, problems: 2560, rewards: {gold: gold-letters}},
-        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0, task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chosen, rejected FROM rollout_pairs WHERE phase = 'fresh-1' ORDER BY prompt, chosen, rejected"}}]}
+        {type: reward-model, name: exam, model: judge, steps: 10, batch-size: 256, optimizer: {learning-rate: 1e-9}, evaluate-every: 0,
+          task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected},
+            sql: "SELECT concat(prompt, answer, '\\n', prompt) AS prompt, chat, chosen, rejected
+              FROM rollout_pairs
+              WHERE phase = 'fresh-1'
+              ORDER BY prompt, chat, chosen, rejected"}}]}

@@ -5,6 +5,8 @@
 #   no-critic      the same without: rewards less the mean of the batch (REINFORCE++)
 #   grpo           eight completions of each of 128 problems
 #
+# lambda, value-bias and value-learning-rate are set as in the measured table; the defaults give a better critic.
+#
 #   ./waggle compare recipes/arms/ppo.yaml
 name: ppo-arms
 seeds: [1, 2, 3]
@@ -22,8 +24,8 @@ arms:
       - &single "phases.rl.problems=1024"
       - "phases.rl.allocator=1"
       - "phases.rl.selector=all"
-      - "phases.rl.advantage=gae"
-      - "phases.rl.objective=actor-critic"
+      - "phases.rl.advantage={type: gae, lambda: 0.95}"
+      - "phases.rl.objective={type: actor-critic, value-bias: false, value-learning-rate: 0}"
   - name: no-critic
     recipe: ../uneven-sums.yaml
     set: [*rl, *single, "phases.rl.allocator=1", "phases.rl.selector=all", "phases.rl.advantage=batch-mean"]

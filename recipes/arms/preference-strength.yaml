@@ -14,7 +14,29 @@ arms:
     set: []
   - name: dropped
     recipe: ../testbeds/careless-labels.yaml
-    set: ["phases.judge.task.sql=WITH pairs AS (SELECT any_value(prompt) AS prompt, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected, min_by(reward, sample) - max_by(reward, sample) AS strength FROM rollouts WHERE phase = 'score' GROUP BY group_id) SELECT prompt, chosen, rejected FROM pairs WHERE strength >= (SELECT percentile(strength, 0.2) FROM pairs) ORDER BY prompt, chosen"]
+    set:
+      - |-
+        phases.judge.task.sql=WITH pairs AS (
+          SELECT prompt, chat, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected,
+            min_by(reward, sample) - max_by(reward, sample) AS strength
+          FROM rollouts
+          WHERE phase = 'score'
+          GROUP BY group_id, prompt, chat)
+        SELECT prompt, chat, chosen, rejected
+        FROM pairs
+        WHERE strength >= (SELECT percentile(strength, 0.2) FROM pairs)
+        ORDER BY prompt, chat, chosen
   - name: turned
     recipe: ../testbeds/careless-labels.yaml
-    set: ["phases.judge.task.sql=WITH pairs AS (SELECT any_value(prompt) AS prompt, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected, min_by(reward, sample) - max_by(reward, sample) AS strength FROM rollouts WHERE phase = 'score' GROUP BY group_id), weak AS (SELECT *, strength < (SELECT percentile(strength, 0.2) FROM pairs) AS is_weak FROM pairs) SELECT prompt, if(is_weak, rejected, chosen) AS chosen, if(is_weak, chosen, rejected) AS rejected FROM weak ORDER BY prompt, chosen"]
+    set:
+      - |-
+        phases.judge.task.sql=WITH pairs AS (
+          SELECT prompt, chat, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected,
+            min_by(reward, sample) - max_by(reward, sample) AS strength
+          FROM rollouts
+          WHERE phase = 'score'
+          GROUP BY group_id, prompt, chat),
+        weak AS (SELECT *, strength < (SELECT percentile(strength, 0.2) FROM pairs) AS is_weak FROM pairs)
+        SELECT prompt, chat, if(is_weak, rejected, chosen) AS chosen, if(is_weak, chosen, rejected) AS rejected
+        FROM weak
+        ORDER BY prompt, chat, chosen

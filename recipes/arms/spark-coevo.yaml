@@ -24,4 +24,13 @@ arms:
   - name: random
     recipe: ../testbeds/self-judge.yaml
     set:
-      - 'phases.rl={type: rounds, times: 20, phases: [{type: grpo, name: rl, steps: 2, problems: 64, sampler: {settings: {max-tokens: 12}}, optimizer: {learning-rate: 5e-4, beta2: 0.95, moments: kept, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 0}, {type: spark-coevo, name: judged, problems: 64, task: {judge: {type: judge, model: policy, question: "?", prompt: "{prompt}{completion}{question}"}, task: {sql: "SELECT prompt, completion, md5(prompt || completion) < ''8'' AS label FROM rollouts WHERE phase LIKE ''rl%'' AND sample < 2 AND trim(completion) <> '''' AND step = (SELECT max(step) FROM rollouts WHERE phase LIKE ''rl%'') ORDER BY prompt, completion"}}, sampler: {settings: {max-tokens: 12}}, optimizer: {learning-rate: 5e-4, beta2: 0.95, moments: kept, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 0}]}'
+      - |-
+        phases.rl={type: rounds, times: 20, phases: [
+        {type: grpo, name: rl, steps: 2, problems: 64, sampler: {settings: {max-tokens: 12}}, optimizer: {learning-rate: 5e-4, beta2: 0.95, moments: kept, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 0},
+        {type: spark-coevo, name: judged, problems: 64, task: {judge: {type: judge, model: policy, question: "?", prompt: "{prompt}{completion}{question}"},
+          task: {sql: "SELECT prompt, chat, completion, md5(prompt || completion) < '8' AS label
+            FROM rollouts
+            WHERE phase LIKE 'rl%' AND sample < 2 AND trim(completion) <> ''
+              AND step = (SELECT max(step) FROM rollouts WHERE phase LIKE 'rl%')
+            ORDER BY prompt, chat, completion"}},
+          sampler: {settings: {max-tokens: 12}}, optimizer: {learning-rate: 5e-4, beta2: 0.95, moments: kept, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 0}]}

@@ -8,6 +8,8 @@
 #
 # A stage that an arm leaves out is a single reply, from which nothing is learned.
 #
+# lambda, value-bias and value-learning-rate are set as in the measured table; the defaults give a better critic.
+#
 #   ./waggle compare recipes/arms/tulu-3.yaml
 name: tulu-3-arms
 seeds: [1, 2, 3]
@@ -25,7 +27,10 @@ arms:
     set: ["phases.sample.steps=8", "phases.preferences.steps=128", *unreinforced]
   - name: tulu-3
     recipe: ../tulu-3.yaml
-    set: []
+    set:
+      - &lambda "phases.rl.advantage.lambda=0.95"
+      - &bias "phases.rl.objective.value-bias=false"
+      - &rate "phases.rl.objective.value-learning-rate=0"
   - name: ppo
     recipe: ../tulu-3.yaml
-    set: [*unsampled, "phases.preferences={type: sample, name: preferences, problems: 1, allocator: 1, sampler: {settings: {max-tokens: 16}}}", "phases.rl.steps=32"]
+    set: [*unsampled, "phases.preferences={type: sample, name: preferences, problems: 1, allocator: 1, sampler: {settings: {max-tokens: 16}}}", "phases.rl.steps=32", *lambda, *bias, *rate]

@@ -22,7 +22,13 @@ arms:
       - >-
         phases.rl={type: rounds, times: 3, phases: [
         {type: sample, model: policy, problems: 512, allocator: 6, composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 17}}},
-        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {sql: "SELECT *, 1 AS chosen_probability FROM rollout_pairs WHERE phase = (SELECT max_by(phase, step) FROM rollouts) AND depth <= 2 AND margin > 0 ORDER BY prompt, chosen, rejected"}}]}
+        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+        task: {sql: "SELECT *, 1 AS chosen_probability
+          FROM rollout_pairs
+          WHERE phase = (SELECT max_by(phase, step) FROM rollouts)
+          AND 'length' NOT IN (chosen_stop_reason, rejected_stop_reason)
+          AND depth <= 2 AND margin > 0
+          ORDER BY prompt, chat, chosen, rejected"}}]}
   - name: margin
     recipe: ../testbeds/letter-preferences.yaml
     set:
@@ -31,7 +37,15 @@ arms:
       - >-
         phases.rl={type: rounds, times: 3, phases: [
         {type: sample, model: policy, problems: 512, allocator: 6, composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 17}}},
-        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {sql: "WITH ranked AS (SELECT * FROM rollout_pairs WHERE phase = (SELECT max_by(phase, step) FROM rollouts) AND depth <= 2 AND margin > 0) SELECT *, 1 AS chosen_probability FROM ranked WHERE margin >= (SELECT median(margin) FROM ranked) ORDER BY prompt, chosen, rejected"}}]}
+        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+        task: {sql: "WITH ranked AS (SELECT *
+          FROM rollout_pairs
+          WHERE phase = (SELECT max_by(phase, step) FROM rollouts)
+          AND 'length' NOT IN (chosen_stop_reason, rejected_stop_reason)
+          AND depth <= 2 AND margin > 0)
+          SELECT *, 1 AS chosen_probability FROM ranked
+          WHERE margin >= (SELECT median(margin) FROM ranked)
+          ORDER BY prompt, chat, chosen, rejected"}}]}
   - name: certain
     recipe: ../testbeds/letter-preferences.yaml
     set:
@@ -40,7 +54,15 @@ arms:
       - >-
         phases.rl={type: rounds, times: 3, phases: [
         {type: sample, model: policy, problems: 512, allocator: 6, composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 17}}},
-        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0, task: {sql: "WITH agreed AS (SELECT * FROM rollout_pairs WHERE phase = (SELECT max_by(phase, step) FROM rollouts) AND depth <= 2 AND margin > 0 AND agreement > 0.5) SELECT *, 1 AS chosen_probability FROM agreed WHERE bald <= (SELECT median(bald) FROM agreed) ORDER BY prompt, chosen, rejected"}}]}
+        {type: upo, model: policy, steps: 16, batch-size: 64, optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {warm-up: 3}}, evaluate-every: 0,
+        task: {sql: "WITH agreed AS (SELECT *
+          FROM rollout_pairs
+          WHERE phase = (SELECT max_by(phase, step) FROM rollouts)
+          AND 'length' NOT IN (chosen_stop_reason, rejected_stop_reason)
+          AND depth <= 2 AND margin > 0 AND agreement > 0.5)
+          SELECT *, 1 AS chosen_probability FROM agreed
+          WHERE bald <= (SELECT median(bald) FROM agreed)
+          ORDER BY prompt, chat, chosen, rejected"}}]}
   - name: upo
     recipe: ../testbeds/letter-preferences.yaml
     set:

@@ -18,7 +18,15 @@ phases:
   - type: reward-model
     name: judge
     model: judge
-    task: {type: query, columns: {prompt: prompt, chosen: chosen, rejected: rejected}, sql: "SELECT any_value(prompt) AS prompt, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected FROM rollouts WHERE phase = 'score' GROUP BY group_id ORDER BY prompt, chosen"}
+    task:
+      type: query
+      columns: {prompt: prompt, chosen: chosen, rejected: rejected}
+      sql: |-
+        SELECT prompt, chat, min_by(completion, sample) AS chosen, max_by(completion, sample) AS rejected
+        FROM rollouts
+        WHERE phase = 'score'
+        GROUP BY group_id, prompt, chat
+        ORDER BY prompt, chat, chosen
     steps: 64
     batch-size: 256
     optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 10}}

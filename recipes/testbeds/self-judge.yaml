@@ -17,11 +17,15 @@ phases:
     batch-size: 256
     task:
       type: query
-      sql: >-
-        SELECT prompt, completion FROM rollouts WHERE sample = 0 AND md5(problem_id) < '8' OR md5(completion || prompt) < '1'
-        UNION ALL SELECT reply.prompt || reply.completion || '?', own.completion || if(reply.reward = 1, '\nyes', '\nno')
-        FROM rollouts reply JOIN rollouts own USING (group_id) WHERE own.sample = 0 AND md5(own.problem_id) < '8'
-        ORDER BY prompt, completion
+      sql: |-
+        SELECT prompt, chat, completion
+        FROM rollouts
+        WHERE sample = 0 AND md5(problem_id) < '8' OR md5(completion || prompt) < '1'
+        UNION ALL
+        SELECT reply.prompt || reply.completion || '?', reply.chat, own.completion || if(reply.reward = 1, '\nyes', '\nno')
+        FROM rollouts reply JOIN rollouts own USING (group_id)
+        WHERE own.sample = 0 AND md5(own.problem_id) < '8'
+        ORDER BY prompt, chat, completion
     optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: cosine, warm-up: 10}}
     evaluate-every: 0
   - {type: grpo, name: rl, steps: 60, problems: 64, sampler: {settings: {max-tokens: 12}}, optimizer: {learning-rate: 5e-4, beta2: 0.95, moments: kept, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 20}
