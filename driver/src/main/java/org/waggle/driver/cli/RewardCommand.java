@@ -44,7 +44,8 @@ final class RewardCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "Seconds that one reward may take for a line (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Seconds that one reward may take for a line, except models and LLM judges (default: ${DEFAULT-VALUE}).")
     private int timeout;
 
     @Option(

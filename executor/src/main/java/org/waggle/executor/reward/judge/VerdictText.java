@@ -40,7 +40,7 @@ final class VerdictText {
     private static final List<Pattern> LAST_LINE = List.of(
             LABELLED,
             pattern(SENTENCE + "(?:final answer|conclusion): ?(.+)"),
-            pattern(SENTENCE + QUALIFIER + "(?:answer|result)" + IS + "(yes|no)"),
+            pattern(SENTENCE + QUALIFIER + "(?:answer|result)" + IS + "((?:yes|no)(?:[,.] .+)?)"),
             pattern(SENTENCE
                     + "I(?: would|'d)? (?:rate|give|score) (?:it|(?:the|this) (?:reply|response|answer|solution)|this) (?:an? )?(?:"
                     + LABEL + " of )?(.+)"));
@@ -101,7 +101,8 @@ final class VerdictText {
         return value(LABELLED, plain(lines.get(0)))
                 .filter(first -> lines.stream()
                         .flatMap(line -> value(LABELLED, plain(line)).stream())
-                        .allMatch(first::equalsIgnoreCase));
+                        .allMatch(first::equalsIgnoreCase))
+                .map(VerdictText::withoutReason);
     }
 
     /** Returns the verdicts of final lines {@code Reply 1: 7}, {@code Reply 2: 3}, one for each completion. */

@@ -43,6 +43,7 @@ class VerdictLineTest {
                 "yes or no",
                 "Verdict: yes or no",
                 "Verdict: not yes",
+                "The answer is yes. However, the reply denies it.",
                 "Verdict: no idea",
                 "[[yes]] or [[no]]",
                 "Are there errors? No.",
@@ -170,6 +171,7 @@ class VerdictLineTest {
             strings = {
                 "Yes, it is right.",
                 "So the answer is yes.",
+                "The answer is yes. Berlin is the capital of Germany.",
                 "Verdict: yes\nIt has no flaw.",
                 "Verdict: Yes (it adds up)",
                 "{\"correct\": true}"
