@@ -71,6 +71,19 @@ def test_answers_and_scores_depend_on_the_row_alone(sums: DataFrame, model: wagg
     assert all(row.score < 0 and row.score_reason is None for row in scores)
 
 
+def test_a_model_transforms_its_own_table_and_never_overwrites_a_folder(sums: DataFrame, tmp_path: Path) -> None:
+    table = sums.withColumnRenamed("question", "prompt")
+    fitted = waggle.Sft(model=SMALL, steps=1, batch_size=8).fit(table, str(tmp_path / "run"))
+    rows = fitted.transform(table, max_tokens=3).collect()
+    assert all(row.prediction is not None for row in rows)
+
+    fitted.save(str(tmp_path / "saved"))
+    saved = waggle.Model.load(str(tmp_path / "saved"))
+    with pytest.raises(waggle.Error, match="it exists"):
+        saved.save(saved.path)
+    assert saved.transform(table, max_tokens=3).collect() == rows
+
+
 def test_what_cannot_be_done_is_one_message(sums: DataFrame, model: waggle.Model, tmp_path: Path) -> None:
     with pytest.raises(waggle.Error, match=r"^Unknown column: text \(the table has question, answer\)$"):
         model.transform(sums, "text", "reply")

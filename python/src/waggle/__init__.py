@@ -79,8 +79,8 @@ class Model:
     def transform(
         self,
         table: DataFrame,
-        question: str = "question",
-        answer: str = "answer",
+        question: str | None = None,
+        answer: str | None = None,
         *,
         temperature: float = 0.0,
         max_tokens: int = 256,
@@ -89,17 +89,33 @@ class Model:
         """The table with a column of answers, and one that says why a row has none.
 
         An answer depends on the text, the model and the seed alone.
+        question: a column of texts or conversations; by default the one that the run trained on, else "question".
+        answer: the new column; by default "answer", or "prediction" if the table has answers already.
         """
+        question = question or self._input(table)
+        answer = answer or ("prediction" if "answer" in map(str.lower, table.columns) else "answer")
         spark = table.sparkSession
         settings = java(spark).org.waggle.common.data.SamplingSettings(float(temperature), 0, 1.0, 0.0, max_tokens)
         model = self.open(spark)
         return DataFrame(asked(lambda: model.answered(table._jdf, question, answer, settings, seed)), spark)
 
-    def score(self, table: DataFrame, question: str = "question", reply: str = "answer", score: str = "score") -> DataFrame:
+    def score(self, table: DataFrame, question: str | None = None, reply: str = "answer", score: str = "score") -> DataFrame:
         """The table with the log-probability of a reply that it has, and a column that says why a row has none."""
+        question = question or self._input(table)
         spark = table.sparkSession
         model = self.open(spark)
         return DataFrame(asked(lambda: model.scored(table._jdf, question, reply, score)), spark)
+
+    def save(self, path: str) -> None:
+        """Writes the model to a new folder in Hugging Face layout; raises Error if the path exists."""
+        spark = SparkSession.active()
+        model = self.open(spark)
+        asked(lambda: model.save(java(spark).org.apache.hadoop.fs.Path(str(path))))
+
+    def _input(self, table: DataFrame) -> str:
+        columns = java(table.sparkSession).org.waggle.driver.table.TrainedColumns
+        trained = columns.prompt(self.open(table.sparkSession))
+        return str(asked(lambda: columns.input(table._jdf.schema(), trained)))
 
     def open(self, spark: SparkSession) -> Any:
         """The model in a session; executors keep it from one table to the next."""
@@ -113,7 +129,7 @@ class Method:
     """A method of `waggle methods`, by its name.
 
     model: a Model, a run, or the folder of a model in Hugging Face layout; or a recipe's keys, such as those of random-llama.
-    reward: a name, such as math, or its keys.
+    reward: a name, such as math, or its keys; methods such as Sft and Dpo need none.
     Keywords are the method's own keys: steps=200, problems=32.
     settings: anything else of a recipe, by its path: {"engine.precision": "float32"}.
     """
@@ -123,14 +139,14 @@ class Method:
     def __init__(
         self,
         model: str | Model | Mapping[str, Any],
-        reward: str | Mapping[str, Any],
+        reward: str | Mapping[str, Any] | None = None,
         settings: Mapping[str, Any] | None = None,
         **keys: Any,
     ) -> None:
         self.model = model.path if isinstance(model, Model) else model
         phase = {"type": self.name} | {key.replace("_", "-"): value for key, value in keys.items()}
-        rewards = reward if isinstance(reward, str) else {"reward": dict(reward)}
-        self.settings = {"rewards": rewards, "phases": [phase], **(settings or {})}
+        rewards = {} if reward is None else {"rewards": reward if isinstance(reward, str) else {"reward": dict(reward)}}
+        self.settings = {**rewards, "phases": [phase], **(settings or {})}
 
     def fit(self, table: DataFrame, run: str | None = None) -> Model:
         """Trains on the rows of a table, whose columns are found as those of a file are, and shows how it goes.

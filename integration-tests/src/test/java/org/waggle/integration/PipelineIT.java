@@ -1,15 +1,21 @@
 package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.ml.Pipeline;
 import org.apache.spark.ml.PipelineModel;
 import org.apache.spark.ml.PipelineStage;
+import org.apache.spark.ml.Transformer;
+import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
@@ -29,6 +35,8 @@ class PipelineIT {
             evaluators: {held-out: {type: greedy, channel: exact-match, problems: 4, max-tokens: 4}}
             engine: {lanes: 1, rollout-lanes: 1, precision: float32}
             """;
+
+    private static final String RELEASED_MODEL = "/stages/0_policyModel_ee05c22781b9/model";
 
     @TempDir
     private static Path folder;
@@ -73,6 +81,91 @@ class PipelineIT {
         Files.move(folder.resolve("run"), folder.resolve("gone"));
         assertThat(PipelineModel.load(elsewhere.toString()).transform(sums()).collectAsList())
                 .isEqualTo(answered);
+    }
+
+    /** Copies a pipeline that an earlier release saved. */
+    private static String released(String name) throws IOException {
+        Path stored = Path.of(URI.create(String.valueOf(PipelineIT.class.getResource("/released-pipeline"))));
+        try (Stream<Path> files = Files.walk(stored)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, folder.resolve(name).resolve(stored.relativize(file)));
+            }
+        }
+        return folder.resolve(name).toString();
+    }
+
+    private static void assertPredictsAsReleased(Transformer model) {
+        assertThat(model.transform(sums().limit(3)).collectAsList())
+                .extracting(row -> row.<String>getAs("prediction"))
+                .containsExactly("777=", "26==", "668");
+    }
+
+    @Test
+    void aPipelineIsSavedOverThePathThatItWasLoadedFrom() throws IOException {
+        String path = released("overwritten");
+        PipelineModel loaded = PipelineModel.load(path).copy(ParamMap.empty());
+        loaded.write().overwrite().save(path);
+        assertPredictsAsReleased(loaded);
+        assertPredictsAsReleased(PipelineModel.load(path));
+    }
+
+    @Test
+    void aModelIsSavedOverItsSourceAndAFailedSaveDeletesNothing() throws IOException {
+        String path = released("source") + RELEASED_MODEL;
+        PolicyModel model = new PolicyModel().setSource(path).setMaxTokens(4).setTemperature(1);
+        model.write().overwrite().save(path);
+        PolicyModel.load(path).write().overwrite().save(path);
+        assertThatThrownBy(() -> PolicyModel.load(path)
+                        .setSource(path + "-none")
+                        .write()
+                        .overwrite()
+                        .save(path))
+                .hasMessageContaining("there is no such folder");
+        assertThatThrownBy(() -> model.save(path)).hasMessageContaining("already exists");
+        assertPredictsAsReleased(model);
+        assertThat(new File(path, "..").list()).containsExactlyInAnyOrder("metadata", "model");
+    }
+
+    private static PolicyTrainer oneStep(String model) {
+        return new PolicyTrainer()
+                .setModel(model)
+                .setRecipe("{evaluators: {}, phases: [{type: sft, steps: 1, batch-size: 2}]}")
+                .setRun(folder.resolve("one-step").toString());
+    }
+
+    @Test
+    void aFittedModelTransformsTheConversationsThatItWasFittedOn() throws IOException {
+        String source = released("chat") + RELEASED_MODEL;
+        Files.writeString(
+                Path.of(source, "chat_template.jinja"),
+                "{% for m in messages %}{{ m.content }}{{ eos_token if m.role == 'assistant' else '=' }}{% endfor %}");
+        Dataset<Row> chats = spark.sql("""
+                SELECT zip_with(array('system', 'user', 'assistant', 'user', 'assistant'),
+                                array(string(id), '1+1', '2', '2+2', '4'),
+                                (r, c) -> named_struct('role', r, 'content', c)) AS messages
+                FROM range(20)""");
+        List<Row> rows = oneStep(source)
+                .fit(chats)
+                .setMaxTokens(4)
+                .setTemperature(1)
+                .transform(chats)
+                .collectAsList();
+        assertThat(rows.stream().map(row -> row.<String>getAs("prediction")).distinct())
+                .as("the rows differ only in their system message")
+                .doesNotContainNull()
+                .hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void theTrainersColumnsReachTrainingAndTheFittedModel() throws IOException {
+        Dataset<Row> table = sums().selectExpr("question AS sum", "answer", "'not in the alphabet' AS prompt");
+        PolicyTrainer trainer = oneStep(released("columns") + RELEASED_MODEL).setOutputCol("total");
+        assertThatThrownBy(() -> trainer.setInputCol("none").transformSchema(table.schema()))
+                .hasMessageStartingWith("Unknown column: none");
+        Dataset<Row> answered =
+                trainer.setInputCol("SUM").fit(table).setMaxTokens(2).transform(table);
+        assertThat(answered.schema()).isEqualTo(trainer.transformSchema(table.schema()));
+        assertThat(answered.where("total IS NOT NULL").count()).isEqualTo(60);
     }
 
     private static Dataset<Row> sums() {

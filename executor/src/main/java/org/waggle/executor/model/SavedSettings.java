@@ -14,7 +14,6 @@ import org.waggle.common.recipe.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ChatTemplate;
 
 /**
@@ -91,9 +90,9 @@ public record SavedSettings(Storage storage, Path folder) {
                 .orElse(Map.of());
     }
 
-    /** Records the columns if any of them adds to the prompt. */
+    /** Records the columns that training read, if it read a dataset. */
     public void saveColumns(Map<String, String> columns) {
-        if (columns.keySet().stream().anyMatch(RowTask::isPromptPart)) {
+        if (!columns.isEmpty()) {
             storage.replace(
                     new Path(folder, COLUMNS_FILE),
                     StoredPrompts.writeColumns(columns).getBytes(StandardCharsets.UTF_8));

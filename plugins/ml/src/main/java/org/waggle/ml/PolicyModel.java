@@ -1,7 +1,6 @@
 package org.waggle.ml;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.Model;
 import org.apache.spark.ml.param.DoubleParam;
@@ -16,10 +15,12 @@ import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.table.TableModel;
+import org.waggle.driver.table.TrainedColumns;
 
 /**
  * A language model that answers the texts of a column on all executors, or scores replies that a table has.
@@ -28,11 +29,10 @@ import org.waggle.driver.table.TableModel;
  * behind the name of the new one says why.
  */
 public final class PolicyModel extends Model<PolicyModel> implements DefaultParamsWritable {
+    static final String DEFAULT_OUTPUT = "prediction";
+
     private static final long serialVersionUID = 1;
     private static final int MAX_TOKENS = 256;
-
-    /** Where a saved stage has its model. */
-    private static final String FOLDER = "model";
 
     private final String uid;
     private final Param<String> source;
@@ -43,6 +43,11 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     private final IntParam maxTokens;
     private final LongParam seed;
 
+    private transient @Nullable Loaded loaded;
+
+    /** The backup of a source; it is void once the param names another source. */
+    private record Loaded(String source, ModelBackup backup) {}
+
     /** A model that has no source yet. */
     public PolicyModel() {
         this(Identifiable$.MODULE$.randomUID("policyModel"));
@@ -52,15 +57,15 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     public PolicyModel(String uid) {
         this.uid = uid;
         source = text("source", "a run, whose newest checkpoint is taken, or a folder in Hugging Face layout");
-        inputCol = text("inputCol", "column of the texts that are answered");
+        inputCol = text("inputCol", "column of prompts: texts or conversations");
         replyCol = text("replyCol", "column of replies to score instead of answering; empty for none");
         outputCol = text("outputCol", "name of the new column");
         temperature = new DoubleParam(this, "temperature", "divides the logits; 0 takes the likeliest token");
         maxTokens = new IntParam(this, "maxTokens", "longest answer in tokens");
         seed = new LongParam(this, "seed", "seed of all draws");
-        setDefault(inputCol, "question");
+        setDefault(inputCol, TrainedColumns.DEFAULT_INPUT);
         setDefault(replyCol, "");
-        setDefault(outputCol, "prediction");
+        setDefault(outputCol, DEFAULT_OUTPUT);
         setDefault(temperature, 0.0);
         setDefault(maxTokens, MAX_TOKENS);
         setDefault(seed, 1L);
@@ -75,7 +80,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return new DefaultParamsReader<>() {
             @Override
             public PolicyModel load(String path) {
-                return super.load(path).setSource(new Path(path, FOLDER).toString());
+                return super.load(path).readFrom(new Storage(sc().hadoopConfiguration()), new Path(path));
             }
         };
     }
@@ -83,6 +88,32 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     /** Reads what {@code save} has written. */
     public static PolicyModel load(String path) {
         return read().load(path);
+    }
+
+    /** Takes the weights from a saved stage, and backs them up. */
+    PolicyModel readFrom(Storage storage, Path stage) {
+        Path folder = new Path(stage, PolicyModelWriter.FOLDER);
+        loaded = ModelBackup.of(storage, storage.qualified(folder.toString()))
+                .map(backup -> new Loaded(folder.toString(), backup))
+                .orElse(null);
+        return setSource(folder.toString());
+    }
+
+    /** Returns the backup of the current source, if there is one. */
+    Optional<ModelBackup> backup() {
+        return Optional.ofNullable(loaded)
+                .filter(it -> it.source().equals(getOrDefault(source)))
+                .map(Loaded::backup);
+    }
+
+    /** Makes the prompt column of training the default input column. */
+    PolicyModel fittedOn(String column) {
+        setDefault(inputCol, column);
+        return this;
+    }
+
+    private String input(StructType schema) {
+        return isSet(inputCol) ? getOrDefault(inputCol) : TrainedColumns.input(schema, getOrDefault(inputCol));
     }
 
     @Override
@@ -95,7 +126,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return source;
     }
 
-    /** Column of the texts that are answered. */
+    /** Column of prompts, texts or conversations; by default the one that the model was fitted on. */
     public Param<String> inputCol() {
         return inputCol;
     }
@@ -171,41 +202,31 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     public Dataset<Row> transform(Dataset<?> table) {
         TableModel model = TableModel.open(table.sparkSession(), getOrDefault(source));
         if (!getOrDefault(replyCol).isEmpty()) {
-            return model.scored(table.toDF(), getOrDefault(inputCol), getOrDefault(replyCol), getOrDefault(outputCol));
+            return model.scored(table.toDF(), input(table.schema()), getOrDefault(replyCol), getOrDefault(outputCol));
         }
         SamplingSettings settings =
                 new SamplingSettings((Double) getOrDefault(temperature), 0, 1, 0, (Integer) getOrDefault(maxTokens));
         return model.answered(
-                table.toDF(), getOrDefault(inputCol), getOrDefault(outputCol), settings, (Long) getOrDefault(seed));
+                table.toDF(), input(table.schema()), getOrDefault(outputCol), settings, (Long) getOrDefault(seed));
     }
 
     @Override
     public StructType transformSchema(StructType schema) {
-        boolean scores = !getOrDefault(replyCol).isEmpty();
-        return schema.add(getOrDefault(outputCol), scores ? DataTypes.DoubleType : DataTypes.StringType, true)
-                .add(getOrDefault(outputCol) + TableModel.REASON, DataTypes.StringType, true);
+        return getOrDefault(replyCol).isEmpty()
+                ? TableModel.answeredSchema(schema, input(schema), getOrDefault(outputCol))
+                : TableModel.scoredSchema(schema, input(schema), getOrDefault(replyCol), getOrDefault(outputCol));
     }
 
     @Override
     public PolicyModel copy(ParamMap extra) {
         PolicyModel copy = defaultCopy(extra);
+        copy.loaded = loaded;
         return copy.setParent(parent());
     }
 
     /** With the model itself, whole: what is saved may be moved. */
     @Override
     public MLWriter write() {
-        MLWriter params = DefaultParamsWritable.super.write();
-        return new MLWriter() {
-            @Override
-            public void saveImpl(String path) {
-                try {
-                    params.save(path);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                TableModel.open(sparkSession(), getOrDefault(source)).save(new Path(path, FOLDER));
-            }
-        };
+        return new PolicyModelWriter(this, DefaultParamsWritable.super.write());
     }
 }

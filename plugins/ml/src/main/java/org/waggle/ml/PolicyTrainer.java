@@ -16,9 +16,13 @@ import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.Identifiable$;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
+import org.waggle.driver.table.TrainedColumns;
 
 /**
  * Trains a language model on the rows of a table: by a method, or by a recipe.
@@ -40,6 +44,8 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     private final Param<String> method;
     private final StringArrayParam settings;
     private final Param<String> run;
+    private final Param<String> inputCol;
+    private final Param<String> outputCol;
 
     /** A trainer that has nothing set. */
     public PolicyTrainer() {
@@ -55,6 +61,10 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         method = text("method", "what waggle methods lists, such as grpo; empty if the recipe has phases");
         settings = new StringArrayParam(this, "settings", "values of the recipe, such as phases.grpo.steps=20");
         run = text("run", "folder of the run, which executors see; a number is added if it holds one");
+        inputCol = text("inputCol", "column of prompts, for training and for the fitted model; empty to infer it");
+        outputCol = text("outputCol", "name of the column that the fitted model adds");
+        setDefault(inputCol, "");
+        setDefault(outputCol, PolicyModel.DEFAULT_OUTPUT);
         setDefault(recipe, "{}");
         setDefault(model, "");
         setDefault(reward, "");
@@ -112,6 +122,28 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         return run;
     }
 
+    /** Column of prompts, for training and for the fitted model; empty to infer it. */
+    public Param<String> inputCol() {
+        return inputCol;
+    }
+
+    /** Name of the column that the fitted model adds. */
+    public Param<String> outputCol() {
+        return outputCol;
+    }
+
+    /** Sets {@link #inputCol}. */
+    public PolicyTrainer setInputCol(String value) {
+        set(inputCol, value);
+        return this;
+    }
+
+    /** Sets {@link #outputCol}. */
+    public PolicyTrainer setOutputCol(String value) {
+        set(outputCol, value);
+        return this;
+    }
+
     /** Sets {@link #recipe}. */
     public PolicyTrainer setRecipe(String value) {
         set(recipe, value);
@@ -156,19 +188,28 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
      */
     @Override
     public PolicyModel fit(Dataset<?> table) {
+        transformSchema(table.schema());
         String folder = TableTraining.free(table.sparkSession(), getOrDefault(run));
         try (PrintStream log = new PrintStream(new Log(), true, StandardCharsets.UTF_8)) {
-            new TableTraining(getOrDefault(recipe), overrides(table.sparkSession()), folder).fit(table.toDF(), log);
+            new TableTraining(getOrDefault(recipe), overrides(table.toDF()), folder).fit(table.toDF(), log);
         }
-        return new PolicyModel().setSource(folder).setParent(this);
+        return new PolicyModel()
+                .setSource(folder)
+                .fittedOn(TrainedColumns.prompt(TableModel.open(table.sparkSession(), folder)))
+                .setOutputCol(getOrDefault(outputCol))
+                .setParent(this);
     }
 
-    private List<String> overrides(SparkSession spark) {
+    private List<String> overrides(Dataset<Row> table) {
+        SparkSession spark = table.sparkSession();
         List<String> overrides = new ArrayList<>();
         String source = getOrDefault(model);
         add(overrides, "models.policy.path=\"%s\"", source.isEmpty() ? "" : TableTraining.model(spark, source));
         add(overrides, "rewards=%s", getOrDefault(reward));
         add(overrides, "phases=[{type: %s}]", getOrDefault(method));
+        if (!getOrDefault(inputCol).isEmpty()) {
+            overrides.add(TrainedColumns.override(table, getOrDefault(inputCol)));
+        }
         overrides.addAll(Arrays.asList(getOrDefault(settings)));
         return overrides;
     }
@@ -196,7 +237,10 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
 
     @Override
     public StructType transformSchema(StructType schema) {
-        return new PolicyModel().transformSchema(schema);
+        String output = getOrDefault(outputCol);
+        return getOrDefault(inputCol).isEmpty()
+                ? schema.add(output, DataTypes.StringType).add(output + TableModel.REASON, DataTypes.StringType)
+                : TableModel.answeredSchema(schema, getOrDefault(inputCol), output);
     }
 
     @Override

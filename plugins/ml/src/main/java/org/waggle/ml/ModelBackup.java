@@ -1,0 +1,95 @@
+package org.waggle.ml;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
+import java.nio.file.Files;
+import java.util.Optional;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.storage.Storage;
+
+/**
+ * The files of a loaded model, kept in the driver's temporary folder for as long as the model is reachable.
+ *
+ * <p>A loaded model only points to its saved folder, and Spark's {@code PipelineModel} deletes the path that it
+ * overwrites before it calls any stage. So load time is the last chance to secure the weights. Hard links make that
+ * free on the same local file system; elsewhere the files are copied.
+ */
+final class ModelBackup {
+    private static final Logger LOG = LoggerFactory.getLogger(ModelBackup.class);
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    private final File folder;
+    private final Cleaner.Cleanable deletion;
+
+    private ModelBackup(File folder) {
+        this.folder = folder;
+        this.deletion = CLEANER.register(this, () -> FileUtil.fullyDelete(folder));
+        folder.deleteOnExit();
+    }
+
+    /** Backs up a model's folder. A failure is only logged, since inference needs no backup. */
+    static Optional<ModelBackup> of(Storage storage, Path model) {
+        Optional<ModelBackup> backup = Optional.empty();
+        try {
+            FileSystem files = storage.fileSystem(model);
+            backup = Optional.of(
+                    new ModelBackup(Files.createTempDirectory("waggle-model-").toFile()));
+            for (FileStatus file : files.listStatus(model)) {
+                if (file.isFile()) {
+                    backup.get().add(files, file.getPath());
+                }
+            }
+            return backup;
+        } catch (IOException e) {
+            backup.ifPresent(partial -> partial.deletion.clean());
+            LOG.warn(
+                    "Cannot back up {} in java.io.tmpdir: {}. Saving a pipeline over that path would delete its weights",
+                    model,
+                    e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private void add(FileSystem files, Path file) throws IOException {
+        File kept = new File(folder, file.getName());
+        kept.deleteOnExit();
+        if (!"file".equals(file.toUri().getScheme())
+                || !link(kept, new File(file.toUri().getPath()))) {
+            try (InputStream bytes = files.open(file)) {
+                Files.copy(bytes, kept.toPath());
+            }
+        }
+    }
+
+    private static boolean link(File link, File existing) {
+        try {
+            Files.createLink(link.toPath(), existing.toPath().toRealPath());
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    /** Writes the files into a new folder. */
+    void copyTo(Storage storage, Path target) throws IOException {
+        try {
+            storage.makeFolder(target);
+            for (File file : FileUtil.listFiles(folder)) {
+                try (OutputStream bytes = storage.create(new Path(target, file.getName()))) {
+                    Files.copy(file.toPath(), bytes);
+                }
+            }
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+}

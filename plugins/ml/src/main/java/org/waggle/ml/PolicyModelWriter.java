@@ -1,0 +1,83 @@
+package org.waggle.ml;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.util.MLWriter;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.table.TableModel;
+
+/** Saves a {@link PolicyModel} with its weights, also over the path that they are read from. */
+final class PolicyModelWriter extends MLWriter {
+    /** The model's folder within a saved stage. */
+    static final String FOLDER = "model";
+
+    private final PolicyModel model;
+    private final MLWriter params;
+
+    PolicyModelWriter(PolicyModel model, MLWriter params) {
+        this.model = model;
+        this.params = params;
+    }
+
+    @Override
+    public void save(String path) throws IOException {
+        Storage storage = storage();
+        Path target = storage.qualified(path);
+        if (shouldOverwrite() && storage.exists(target)) {
+            replace(storage, target);
+        } else {
+            super.save(path);
+        }
+        Path source = storage.qualified(model.getOrDefault(model.source()));
+        if (source.equals(target) || !storage.exists(source)) {
+            model.readFrom(storage, target);
+        }
+    }
+
+    /** Spark would delete the target first. Here it is deleted only once its replacement is in place. */
+    private void replace(Storage storage, Path target) throws IOException {
+        UUID id = UUID.randomUUID();
+        Path fresh = target.suffix(".new-" + id);
+        Path old = target.suffix(".old-" + id);
+        try {
+            saveImpl(fresh.toString());
+            rename(storage, target, old);
+        } catch (IOException | RuntimeException e) {
+            storage.delete(fresh);
+            throw e;
+        }
+        rename(storage, fresh, target);
+        storage.delete(old);
+    }
+
+    private static void rename(Storage storage, Path from, Path to) throws IOException {
+        if (!storage.fileSystem(from).rename(from, to)) {
+            throw new IOException("Cannot rename %s to %s".formatted(from, to));
+        }
+    }
+
+    @Override
+    public void saveImpl(String path) {
+        Storage storage = storage();
+        Path folder = new Path(storage.qualified(path), FOLDER);
+        Optional<ModelBackup> backup = model.backup();
+        try {
+            params.session(sparkSession()).save(path);
+            if (backup.isPresent()) {
+                backup.get().copyTo(storage, folder);
+            } else {
+                TableModel.open(sparkSession(), model.getOrDefault(model.source()))
+                        .save(folder);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Storage storage() {
+        return new Storage(sc().hadoopConfiguration());
+    }
+}
