@@ -13,6 +13,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).parents[2] / "executor/src/main/torchscript"))
 # There is no operator that records outside of Waggle.
 import without_recording  # noqa: E402
+from model import Numbers  # noqa: E402
 
 sys.modules["recording"] = without_recording
 
@@ -67,8 +68,16 @@ class Model:
             weights += [ones(), matrix(2 * s.intermediate, s.hidden), matrix(s.hidden, s.intermediate)]
             weights += [matrix(rows)] if s.biases else []
         weights += [ones()] + ([] if s.tied else [matrix(s.vocabulary, s.hidden)])
-        bias = 6 if s.biases else 0
-        numbers = [s.layers, s.heads, s.kv_heads, s.head_size, 8192, 6 + int(s.biases), bias, 0, 0, 0, 0, 0, 0]
+        numbers = Numbers(*[0] * len(Numbers._fields))._replace(
+            layers=s.layers,
+            heads=s.heads,
+            kv_heads=s.kv_heads,
+            head_size=s.head_size,
+            head_chunk=8192,
+            layer_weights=6 + int(s.biases),
+            qkv_bias=6 if s.biases else 0,
+            lm_head=1,
+        )
         frequencies = (1e5 ** -(torch.arange(0, s.head_size, 2) / s.head_size)).float().to(device)
         return Model(s, weights, frequencies, torch.tensor(numbers))
 

@@ -13,6 +13,7 @@ from typing import Any
 
 import torch
 from torch import Tensor
+from torch.jit._script import script  # PyTorch 2.16 no longer exports it from torch.jit
 
 import engine  # before the script's own files
 import api
@@ -20,10 +21,10 @@ import decoding
 from model import decoder
 from sampling import Sampling
 
-STEP = torch.jit.script(api.step)
-FORWARD = torch.jit.script(api.forward_pass)
-BACKWARD = torch.jit.script(api.backward_pass)
-NEXT_TOKENS = torch.jit.script(decoding.next_tokens)
+STEP = script(api.step)
+FORWARD = script(api.forward_pass)
+BACKWARD = script(api.backward_pass)
+NEXT_TOKENS = script(decoding.next_tokens)
 
 
 def wait(device: str) -> None:
