@@ -1,0 +1,1 @@
+"""Runs every subcommand and documented script once, shortened, from an empty folder."""

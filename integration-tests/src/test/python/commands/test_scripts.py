@@ -1,0 +1,65 @@
+"""The scripts that the documentation names. Those for GPUs run on the CPU."""
+
+import json
+import os
+import re
+import sys
+from pathlib import Path
+
+import pyspark
+
+from support.cli import ROOT, SPARK, run
+
+GPU_CHECK = "integration-tests/gpu/script.py"
+GPU_LAUNCHES = "integration-tests/gpu/launches.py"
+GPU_DISCOVERY = "deploy/gpus.sh"
+SPARK_SUBMIT = "deploy/spark-submit.sh"
+NOT_RUN_HERE = {
+    "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
+    "deploy/base.sh": "needs root and Docker",
+}
+
+
+def test_every_documented_script_is_accounted_for():
+    pages = [*ROOT.glob("*.md"), *(page for folder in ("docs", "deploy", "helm") for page in (ROOT / folder).rglob("*.md"))]
+    text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
+    files = {name for name in re.findall(r"\w[\w/-]*\.(?:py|sh)\b", text) if (ROOT / name).is_file()}
+    scripts = {name for name in files if re.search(rb"\A#!|\nif __name__ ==", (ROOT / name).read_bytes())}
+
+    assert scripts == {GPU_CHECK, GPU_LAUNCHES, GPU_DISCOVERY, SPARK_SUBMIT, *NOT_RUN_HERE}
+
+
+def test_the_gpu_script_checks_and_times_the_engine(tmp_path):
+    options = ("--device", "cpu", "--model", "tiny", "--rows", "8", "--places", "64")
+    float32, bfloat16, decode, train = run(sys.executable, ROOT / GPU_CHECK, *options, cwd=tmp_path).splitlines()
+
+    for line, tolerance in ((float32, 0), (bfloat16, 0.05)):
+        scores, gradient = map(float, re.search(r"scores off by (\S+), gradient by (\S+);", line).groups())
+        assert scores <= tolerance and gradient <= tolerance
+        assert line.endswith("[True, True, True]")
+    assert re.fullmatch(r"decode tiny, .* tokens/s", decode)
+    assert re.fullmatch(r"train tiny, .* tokens/s", train)
+
+
+def test_a_decode_step_launches_20_kernels_a_layer_and_synchronises_once(tmp_path):
+    counts = json.loads(run(sys.executable, ROOT / GPU_LAUNCHES, "--layers", "2", "--rows", "8", cwd=tmp_path))
+
+    assert (counts["kernels_per_layer"], counts["waits"]) == (20, 1)
+
+
+def test_gpu_discovery_lists_the_visible_devices(tmp_path, tmp_path_factory):
+    nvidia_smi = tmp_path_factory.mktemp("bin") / "nvidia-smi"
+    nvidia_smi.write_text("#!/bin/sh\nseq 0 3\n")
+    nvidia_smi.chmod(0o755)
+
+    output = run(ROOT / GPU_DISCOVERY, cwd=tmp_path, PATH=f"{nvidia_smi.parent}:{os.environ['PATH']}", CUDA_VISIBLE_DEVICES="1,3")
+
+    assert json.loads(output) == {"name": "gpu", "addresses": ["0", "1"]}
+
+
+def test_spark_submit_trains_a_recipe(tmp_path):
+    recipe = Path(__file__).with_name("sums.yaml")
+    options = (*SPARK, "--driver-java-options", "-XX:TieredStopAtLevel=1")
+    run(ROOT / SPARK_SUBMIT, *options, recipe, cwd=tmp_path, SPARK_HOME=pyspark.__path__[0], SPARK_LOCAL_IP="127.0.0.1")
+
+    assert (tmp_path / "runs/sums/checkpoints/step-000002/policy/model.safetensors").is_file()
