@@ -14,6 +14,12 @@ record Alpaca() implements DatasetFormat {
         if (roles.has(RowTask.PROMPT)) {
             roles.assign(RowTask.INPUT, "input");
         }
+        if (roles.has(RowTask.INPUT)
+                && roles.isIn(RowTask.COMPLETION, "output")
+                && roles.isIn(RowTask.PROMPT, "prompt")) {
+            // Many copies add the three columns in Alpaca's template as a fourth, often with the output in it.
+            roles.free("instruction").ifPresent(column -> roles.columns().put(RowTask.PROMPT, column));
+        }
     }
 
     @Override

@@ -24,6 +24,9 @@ record Dolly() implements DatasetFormat {
                     "premise",
                     "history");
         }
+        if (roles.isIn(RowTask.PROMPT, "question")) {
+            roles.assign(RowTask.CONTEXT, "instruction");
+        }
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.waggle.executor.task.DataFormat;
  */
 record FolderLayout(DataFormat format, List<Config> declared) {
     private static final Pattern METADATA = Pattern.compile(
-            "(dataset_infos?|dataset_dict|state|config|(dataset-)?metadata|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
+            "(dataset[-_])?(infos?|dict|state|config|meta|metadata|manifest|stats|schema|croissant)\\.json|(readme|licen[cs]e)(\\.(md|txt))?|cache-\\w+\\.arrow",
             Pattern.CASE_INSENSITIVE);
     private static final List<String> DEFAULT_CONFIGS = List.of("default", "main", "all");
     /** UltraFeedback and UltraChat have one variant of each split for each training stage. */

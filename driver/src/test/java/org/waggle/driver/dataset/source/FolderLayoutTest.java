@@ -47,7 +47,8 @@ class FolderLayoutTest {
         sums_train1.csv sums_train2.tsv sums-Test.csv | sums_train1.csv sums_train2.tsv | sums-Test.csv
         train/a.jsonl train/test_cases.jsonl test/a.jsonl | train/a.jsonl train/test_cases.jsonl | test/a.jsonl
         contest.jsonl latest.jsonl eval.jsonl | contest.jsonl latest.jsonl | eval.jsonl
-        a.parquet stats.json notes.txt | a.parquet | ''
+        a.jsonl manifest.json | a.jsonl | ''
+        a.parquet lengths.json notes.txt | a.parquet | ''
         main/train#.parquet main/test#.parquet socratic/train#.parquet | main/train#.parquet | main/test#.parquet
         train_gen#.parquet train_prefs#.parquet test_gen#.parquet test_prefs#.parquet | train_prefs#.parquet | test_prefs#.parquet
         dataset_dict.json train/data#.arrow train/cache-1f.arrow train/state.json test/data#.arrow | train/data#.arrow | test/data#.arrow
