@@ -1,6 +1,7 @@
 package org.waggle.executor.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -34,7 +35,11 @@ public final class RewardModels {
         ClassifierConfig config = ClassifierConfig.of(spec.files());
         ScoredToken token = config.isTrainedHere() ? config.scoredToken() : ofRun;
         ClassifierConfig trained = config.trained(spec.prompts(), token);
-        return model.with(token == ScoredToken.LAST ? trained.withPadding(padding(spec)) : trained);
+        if (token == ScoredToken.END_OF_TURN) {
+            return model.with(trained);
+        }
+        Map<String, String> files = trained.withPadding(padding(spec)).into(Tokenizer.withPaddingToken(spec.files()));
+        return new Model(spec.with(spec.adapter(), files), model.weights(), model.base(), model.hints());
     }
 
     /** Returns the padding token that TRL's RewardTrainer uses: the tokenizer's, else EOS. */

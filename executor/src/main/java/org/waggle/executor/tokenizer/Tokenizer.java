@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.waggle.common.failure.RunException;
@@ -107,6 +108,17 @@ public final class Tokenizer implements AutoCloseable {
                 end,
                 ends(end, Json.object(files, files.containsKey(GENERATION_FILE) ? GENERATION_FILE : MODEL_FILE)),
                 special.apply("pad_token").orElse(end));
+    }
+
+    /** Returns a tokenizer's files with EOS as the padding token if they name none, so that transformers can batch. */
+    public static Map<String, String> withPaddingToken(Map<String, String> files) {
+        Map<String, String> named = DeclaredTokens.of(files).named();
+        Map<String, String> all = new TreeMap<>(files);
+        if (named.getOrDefault("pad_token", "").isEmpty()) {
+            ObjectNode config = Json.object(files, CONFIG_FILE).deepCopy();
+            all.put(CONFIG_FILE, config.put("pad_token", named.get("eos_token")).toPrettyString() + "\n");
+        }
+        return all;
     }
 
     private static OptionalInt size(JsonNode model) {
