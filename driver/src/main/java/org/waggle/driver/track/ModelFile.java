@@ -2,7 +2,7 @@ package org.waggle.driver.track;
 
 import java.io.InputStream;
 import java.util.List;
-import org.apache.hadoop.fs.FileStatus;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.storage.Storage;
@@ -14,16 +14,18 @@ import org.waggle.common.storage.Storage;
  * @param bytes its length
  */
 record ModelFile(Storage storage, Path file, String path, long bytes) implements TrackedModel.File {
-    /** The files of a model's folder. */
+    /** The files of a model's folder, including subfolders such as the critic's. */
     static List<TrackedModel.File> of(Storage storage, Path folder) {
-        return storage.list(folder).stream()
-                .filter(FileStatus::isFile)
-                .<TrackedModel.File>map(status -> new ModelFile(
-                        storage,
-                        status.getPath(),
-                        folder.getName() + "/" + status.getPath().getName(),
-                        status.getLen()))
-                .toList();
+        return below(storage, folder, folder.getName()).toList();
+    }
+
+    private static Stream<TrackedModel.File> below(Storage storage, Path folder, String prefix) {
+        return storage.list(folder).stream().flatMap(status -> {
+            String path = prefix + "/" + status.getPath().getName();
+            return status.isFile()
+                    ? Stream.of(new ModelFile(storage, status.getPath(), path, status.getLen()))
+                    : below(storage, status.getPath(), path);
+        });
     }
 
     @Override
