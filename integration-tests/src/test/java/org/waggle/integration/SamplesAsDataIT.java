@@ -175,9 +175,9 @@ class SamplesAsDataIT {
               - type: rounds
                 times: 2
                 phases:
-                  - {type: sample, name: present, model: policy, problems: 16, sampler: {settings: {max-tokens: 3}}}
+                  - {type: sample, name: present, model: policy, problems: 16, sampler: {settings: {max-tokens: 12}}}
                   - {type: temporal-self-rewarding, name: ahead, model: ahead, steps: 1, batch-size: 4}
-                  - {type: sample, name: future, model: ahead, problems: 16, sampler: {settings: {max-tokens: 3}}}
+                  - {type: sample, name: future, model: ahead, problems: 16, sampler: {settings: {max-tokens: 12}}}
                   - {type: temporal-self-rewarding, name: learn, model: policy, steps: 1, batch-size: 4}
             """.replace("batch-size: 4", "batch-size: 4, optimizer: {learning-rate: 1e-3, schedule: {warm-up: 0}}");
 
