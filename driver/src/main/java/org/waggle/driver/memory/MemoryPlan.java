@@ -14,6 +14,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.driver.phase.FirstProblems;
@@ -218,14 +219,24 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
                 recipe.evaluators().values().stream().map(evaluator -> evaluator.sampling()));
     }
 
+    /** Only tasks that this model gets count: its tokenizer may not cover those of another model. */
     private int longestPrompt() {
-        return DerivedTask.source(node().task()) instanceof RowTask dataset
-                ? dataset.maxTokens()
-                : new FirstProblems(recipe, node(), model).longestPrompt();
+        Stream<Recipe> evaluated = recipe.evaluators().isEmpty() ? Stream.empty() : Stream.of(recipe);
+        Stream<Recipe> scored = recipe.phases().stream()
+                .filter(phase -> phase.sampling().isPresent() || phase.signals().contains(TrainingSignal.REWARDS))
+                .map(recipe::of);
+        return Stream.concat(evaluated, scored)
+                .distinct()
+                .mapToInt(this::longestPrompt)
+                .max()
+                .orElse(0);
     }
 
-    private NodeRecipe node() {
-        return recipe.node(model.name());
+    private int longestPrompt(Recipe view) {
+        NodeRecipe node = view.node(model.name());
+        return DerivedTask.source(node.task()) instanceof RowTask dataset
+                ? dataset.maxTokens()
+                : new FirstProblems(view, node, model).longestPrompt();
     }
 
     private boolean hasReference() {

@@ -3,9 +3,14 @@ package org.waggle.driver.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.recipe.ShippedRecipe;
 
@@ -42,5 +47,26 @@ class RunPlanTest {
         assertThat(planOf("uneven-sums-judge.yaml"))
                 .containsOnlyOnce(
                         "# judge         judge: 204,672 parameters, 0.8 MiB in each process that scores (float32)");
+    }
+
+    @Test
+    void everyModelOfAShippedRecipeIsInItsPlan() throws IOException {
+        int planned = 0;
+        try (Stream<Path> files = Files.list(Path.of("../recipes"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".yaml")).toList()) {
+                Recipe recipe = new ShippedRecipe(file).read(List.of());
+                if (recipe.parts().size() > 1
+                        && recipe.models().values().stream().noneMatch(ModelRecipe.Pretrained.class::isInstance)) {
+                    String plan = RunPlan.of(recipe, new Storage(new Configuration()));
+                    recipe.phases()
+                            .forEach(phase ->
+                                    assertThat(plan).containsOnlyOnce("# model         " + phase.model() + ":"));
+                    assertThat(plan).as(file.toString()).doesNotContain("context length");
+                    planned++;
+                }
+            }
+        }
+        assertThat(planned).isPositive();
     }
 }
