@@ -86,7 +86,7 @@ final class DefaultKeys {
 
     private void keys(Class<?> record, YamlNode.Mapping mapping, String path) {
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
-            YamlNode said = mapping.values().get(key.name());
+            YamlNode said = key.in(mapping);
             Type type = key.component().getGenericType();
             String place = RecordReader.below(path, key.name());
             if (said != null && said.missing()) {

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
@@ -204,6 +205,17 @@ final class RecipeSchema {
             return otherwise == null
                     ? Optional.empty()
                     : Optional.of(new YamlParser(place, line -> place).parse(otherwise.value()));
+        }
+
+        /** Returns its value in a mapping, or null; that of a {@link NameOrIndex} counts as quoted. */
+        @Nullable
+        YamlNode in(YamlNode.Mapping mapping) {
+            YamlNode value = mapping.values().get(name());
+            return value instanceof YamlNode.Scalar scalar
+                            && !scalar.missing()
+                            && component.isAnnotationPresent(NameOrIndex.class)
+                    ? new YamlNode.Scalar(scalar.text(), true, scalar.place())
+                    : value;
         }
 
         /** What it is in a complete recipe that lacks it; nothing if none may. */

@@ -125,16 +125,13 @@ final class RecordReader {
         requireKnown(record, mapping, path);
         List<Object> values = new ArrayList<>();
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
-            YamlNode said = mapping.values().get(key.name());
+            YamlNode said = key.in(mapping);
             YamlNode value = said == null ? key.ifLacking().orElse(null) : said;
             String below = below(path, key.name());
             if (value == null || value.missing()) {
                 throw missing(below, value == null ? mapping : value, key.doc());
             }
-            values.add(
-                    value instanceof YamlNode.Scalar scalar && key.component().isAnnotationPresent(NameOrIndex.class)
-                            ? scalar.text()
-                            : read(key.component().getGenericType(), value, below));
+            values.add(read(key.component().getGenericType(), value, below));
         }
         return construct(record, values.toArray(), mapping, path);
     }
