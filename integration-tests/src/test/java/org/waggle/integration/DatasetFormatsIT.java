@@ -60,7 +60,7 @@ class DatasetFormatsIT {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, String.join("\n", lines).replace('\'', '"'));
-        return "{path: '%s', held-out: 0}".formatted(file);
+        return "{path: '%s', held-out: {share: 0}}".formatted(file);
     }
 
     private Recipe open(String task, String reward, String phases) throws IOException {

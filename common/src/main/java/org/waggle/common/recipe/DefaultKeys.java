@@ -94,7 +94,7 @@ final class DefaultKeys {
             }
             if (key.choice().isPresent()
                     && (said == null
-                            ? key.otherwise().isEmpty()
+                            ? key.isAutoIfOmitted()
                             : isAuto(key.choice().get(), said))) {
                 undecided.add(new Undecided(key.choice().get(), type, mapping, key.name(), place));
                 continue;

@@ -246,9 +246,16 @@ final class RecipeSchema {
         /** What it is unless said, as documentation has it. */
         String unlessSaid() {
             Default otherwise = component.getAnnotation(Default.class);
-            return otherwise == null || choice().isPresent()
+            return otherwise == null || isAutoIfOmitted()
                     ? choice().map(choice -> "auto: " + choice.meaning()).orElse("")
                     : "`%s`".formatted(otherwise.value());
+        }
+
+        /** A default wins over a choice, except for held-out: its default only gives {@code {share: 0.1}} a type. */
+        boolean isAutoIfOmitted() {
+            return choice().filter(
+                            choice -> choice == Choice.HELD_OUT || otherwise().isEmpty())
+                    .isPresent();
         }
 
         /** Its value in a record. */

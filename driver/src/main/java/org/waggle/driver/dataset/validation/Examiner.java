@@ -113,12 +113,14 @@ public record Examiner(
     /** Describes the limit that a problem exceeds, up to the remedy; empty if it fits. */
     private String excess(ModelSpec spec, Problem problem, boolean isHeldOut) {
         ProblemLength length = ProblemLength.of(spec, settings, problem);
-        
+
         if (length.total() > settings.maxTokens()) {
             return "%d tokens (must be at most max-tokens %d".formatted(length.total(), settings.maxTokens());
         }
-        if (!isHeldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) { length = length.withAnswer(spec, problem); }
-int sampled =
+        if (!isHeldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
+            length = length.withAnswer(spec, problem);
+        }
+        int sampled =
                 (isHeldOut ? needs.consumers().heldOut() : needs.consumers().train()).sampledTokens();
         int tokens =
                 Math.max(length.prompt() + sampled, !isHeldOut && (needs.reply() || needs.pair()) ? length.total() : 0);
