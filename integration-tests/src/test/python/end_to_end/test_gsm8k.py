@@ -20,11 +20,11 @@ TRAIN, TEST = PROBLEMS[:8], PROBLEMS[8:]
 RECIPE = """
 models: {policy: {adapter: lora}}
 rewards: {correct: math, quality: {type: model}}
-evaluators: {held-out: {type: pass-at-k, channel: correct, problems: 4, samples: 1, sampling: {max-tokens: 8}}}
-engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-lane: 1}
+evaluators: {held-out: {type: pass-at-k, channel: correct, problems: 4, samples: 1, sampling: {max-tokens: 4}}}
+engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-lane: 1, gradient-checkpointing: false}
 phases:
   - {type: sft, steps: 3, batch-size: 4}
-  - {type: grpo, steps: 2, problems: 6, allocator: 2, sampler: {settings: {max-tokens: 24}}}
+  - {type: grpo, steps: 2, problems: 6, allocator: 2, sampler: {settings: {max-tokens: 12}}}
 """
 
 
