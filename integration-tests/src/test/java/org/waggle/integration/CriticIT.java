@@ -13,10 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** PPO: a policy whose model has a critic too. */
+@ExtendWith(SharedSpark.class)
 class CriticIT {
     private static final String RECIPE = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 64}}

@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** A language model learns to say yes to small digits and no to large ones, and then judges a policy by that. */
+@ExtendWith(SharedSpark.class)
 class JudgesInWordsIT {
     private static final String RECIPE = """
             models:

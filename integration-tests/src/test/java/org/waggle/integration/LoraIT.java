@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** A low-rank adapter: trained, saved, resumed and exported. */
+@ExtendWith(SharedSpark.class)
 class LoraIT {
     private static final int LAST = 5;
     private static final String[] PROMPTS = {"3+4=", "11+2=", "5+5="};

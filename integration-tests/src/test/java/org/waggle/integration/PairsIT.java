@@ -9,12 +9,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** Training on pairs: the task's own, and the best and the worst of rollouts, each with a reference policy. */
+@ExtendWith(SharedSpark.class)
 class PairsIT {
     private static final int LAST = 7;
 

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.hadoop.fs.FileUtil;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Phases that learn from what those before them have sampled. */
+@ExtendWith(SharedSpark.class)
 class SamplesAsDataIT {
     private static final String MODEL = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 32}}

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A run that is shown elsewhere while it goes on. */
+@ExtendWith(SharedSpark.class)
 class TrackersIT {
     /** Enough of an answer to whatever is asked. */
     private static final byte[] ANSWER =
