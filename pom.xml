@@ -353,8 +353,6 @@
                 <dependency>org.scala-lang:scala-library</dependency>
                 <!-- Comes with jackson-databind in one version through the BOM. -->
                 <dependency>com.fasterxml.jackson.core:*</dependency>
-                <!-- Comes with waggle-common; declared for tests alone, it would leave the run-time class path. -->
-                <dependency>org.yaml:snakeyaml</dependency>
                 <!-- The parts of JUnit that its API re-exports. -->
                 <dependency>org.junit.platform:*</dependency>
                 <dependency>org.apiguardian:*</dependency>
