@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.DataFormat;
@@ -26,6 +27,9 @@ import org.waggle.executor.task.RowTask;
  * @param labels their labels in the data, in lower case; empty if the data have none
  */
 record AnswerChoices(List<String> texts, List<String> labels) {
+    /** With 0 or 1 appended, the role of an answer column that numbers the choices from there. */
+    static final String NUMBERED_FROM = "answer_from_";
+
     private static final int MAX_CHOICES = 26;
     private static final Pattern LETTERED = Pattern.compile("(?s)\\(?([A-Za-z]) ?[.):]\\s*(.*)");
 
@@ -140,6 +144,27 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     private int numbered(RoleValues row, String key) throws BadRow {
+        for (int first = 0; first <= 1; first++) {
+            if (row.settings().columns().containsKey(NUMBERED_FROM + first)) {
+                return Integer.parseInt(key) - first;
+            }
+        }
+        int index = byConvention(row, key);
+        if (index == texts.size()) {
+            // Not a BadRow: dropping these rows would leave all others with the wrong letter.
+            throw RunException.input(
+                    "Invalid column '%s': %s with %d choices (if it counts from 1, add %s1: %s to task.columns; otherwise %s0)",
+                    row.column(RowTask.ANSWER),
+                    key,
+                    texts.size(),
+                    NUMBERED_FROM,
+                    row.column(RowTask.ANSWER),
+                    NUMBERED_FROM);
+        }
+        return index;
+    }
+
+    private int byConvention(RoleValues row, String key) throws BadRow {
         int index = Integer.parseInt(key);
         // A class label counts from 0 even beside columns sol1 and sol2, as in PIQA.
         if (row.column(RowTask.ANSWER).equalsIgnoreCase(RowTask.LABEL)) {

@@ -57,6 +57,18 @@ record MultipleChoice() implements DatasetFormat {
         if (roles.has(RowTask.PROMPT)) {
             roles.columns().putAll(choices);
             answer.ifPresent(column -> roles.columns().put(RowTask.ANSWER, column));
+            answer.ifPresent(column -> assignNumbering(roles, choices, column));
+        }
+    }
+
+    /** A single row cannot show whether its answer counts from 0 or from 1, but the range of the column can. */
+    private static void assignNumbering(Roles roles, Map<String, String> choices, String answer) {
+        String list = choices.get(RowTask.CHOICES);
+        int count = list == null ? choices.size() : roles.schema().longestList(list);
+        for (int first = 0; first <= 1; first++) {
+            if (count > 1 && roles.schema().spans(answer, first, first + count - 1)) {
+                roles.columns().put(AnswerChoices.NUMBERED_FROM + first, answer);
+            }
         }
     }
 

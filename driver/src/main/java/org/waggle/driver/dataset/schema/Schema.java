@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +19,14 @@ import org.waggle.executor.task.Labels;
 public final class Schema {
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
+    private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");
     private static final int SAMPLE_CHARACTERS = 64;
     /** An object may be a map whose keys differ in every row. */
     private static final int MAX_NESTED_KEYS = 64;
 
     private final ObjectNode samples = JsonNodeFactory.instance.objectNode();
+    private final Map<String, IntSummaryStatistics> indices = new HashMap<>();
+    private final Map<String, Integer> longestLists = new HashMap<>();
 
     /** Value types, from the narrowest to the most general. */
     private enum Generality {
@@ -34,7 +39,36 @@ public final class Schema {
     /** Merges a row, or the {@link #samples} of another schema, into this one and returns it. */
     public Schema add(JsonNode row) {
         merge(samples, row, Integer.MAX_VALUE);
+        row.forEachEntry(this::measure);
         return this;
+    }
+
+    /** Merges the schema of further rows into this one. */
+    public void addAll(Schema other) {
+        merge(samples, other.samples, Integer.MAX_VALUE);
+        other.longestLists.forEach((column, length) -> longestLists.merge(column, length, Math::max));
+        other.indices.forEach((column, range) -> indices.computeIfAbsent(column, name -> new IntSummaryStatistics())
+                .combine(range));
+    }
+
+    private void measure(String column, JsonNode value) {
+        if (value.isArray()) {
+            longestLists.merge(column, value.size(), Math::max);
+        } else if (!Values.isEmpty(value)) {
+            indices.computeIfAbsent(column, name -> new IntSummaryStatistics())
+                    .accept(INDEX.matcher(value.asText()).matches() ? value.asInt() : -1);
+        }
+    }
+
+    /** Whether a top-level column holds only integers, with exactly this minimum and maximum, both in [0, 99]. */
+    public boolean spans(String column, int min, int max) {
+        IntSummaryStatistics range = indices.get(column);
+        return range != null && range.getMin() == min && range.getMax() == max;
+    }
+
+    /** Returns the length of the longest list in a top-level column; 0 if it has none. */
+    public int longestList(String column) {
+        return longestLists.getOrDefault(column, 0);
     }
 
     private static void merge(ObjectNode known, JsonNode row, int maxKeys) {

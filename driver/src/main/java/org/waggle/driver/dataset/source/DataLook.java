@@ -56,8 +56,8 @@ public record DataLook(Storage storage, String path) {
                             FilePart.cut(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
                     .toList()
                     .parallelStream()
-                    .map(part -> samples(format, part))
-                    .forEachOrdered(schema::add);
+                    .map(part -> schemaOf(format, part))
+                    .forEachOrdered(schema::addAll);
         }
         if (schema.names().isEmpty()) {
             throw RunException.input(
@@ -70,9 +70,9 @@ public record DataLook(Storage storage, String path) {
         return DatasetFormats.roles(schema, path);
     }
 
-    private JsonNode samples(DataFormat format, FilePart part) {
+    private Schema schemaOf(DataFormat format, FilePart part) {
         try {
-            return format == DataFormat.PARQUET ? footer(part.path()) : scan(format, part);
+            return format == DataFormat.PARQUET ? new Schema().add(footer(part.path())) : scan(format, part);
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.INPUT,
@@ -81,7 +81,7 @@ public record DataLook(Storage storage, String path) {
         }
     }
 
-    private JsonNode scan(DataFormat format, FilePart part) throws IOException {
+    private Schema scan(DataFormat format, FilePart part) throws IOException {
         FileRecords records =
                 new FileRecords(format, Set.of(), new SerializableConfiguration(storage.configuration()), List.of());
         Schema schema = new Schema();
@@ -103,7 +103,7 @@ public record DataLook(Storage storage, String path) {
         if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
             throw new IOException(firstError);
         }
-        return schema.samples();
+        return schema;
     }
 
     private JsonNode footer(Path file) throws IOException {

@@ -1,6 +1,7 @@
 package org.waggle.driver.dataset.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -127,6 +128,24 @@ class DatasetFormatsTest {
         assertThat(letters).containsExactly("A", "B", "C");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theRangeOfAnAnswerColumnDecidesWhereItCountsFrom(int first) throws Exception {
+        String text = "{'question':'q','answerA':'oak','answerB':'tin','answerC':'ash','label':'%d'}";
+        Schema schema = new Schema().add(row(text.formatted(first)));
+        schema.addAll(new Schema().add(row(text.formatted(first + 2))));
+        RowProblem reader = new RowProblem(Settings.of(DatasetFormats.roles(schema, "data")), true, true);
+
+        assertThat(reader.of(row(text.formatted(first + 1))).answer()).isEqualTo("B");
+    }
+
+    @Test
+    void anAnswerThatSuggestsCountingFromOneCannotBeDropped() {
+        assertThatThrownBy(() -> problem(row("{'question':'q','choices':['oak','tin'],'label':2}")))
+                .isInstanceOf(RunException.class)
+                .hasMessageContaining("add answer_from_1: label to task.columns");
+    }
+
     @Test
     void operandsAreNoChoices() throws Exception {
         assertThat(roles(row("{'question':'1+2+3=','a':1,'b':2,'c':3,'answer':6}")))
@@ -158,7 +177,7 @@ class DatasetFormatsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        {'question':'q','choices':['a','b'],'answer':2} | column 'answer' is '2' (must be the letter, the text or the index from 0
+        {'question':'q','choices':['a','b'],'answer':3} | column 'answer' is '3' (must be the letter, the text or the index from 0
         {'conversations':[{'from':'narrator','value':'q'}]} | column 'conversations' has a message from 'narrator'
         {'messages':[{'role':'user','content':[{'type':'image_url'}]}]} | column 'messages' has a message with a part of type image_url
         {'chosen':'Human: q~~Assistant: a','rejected':'Human: q~~Assistant: '} | the pair is tied, or one completion is empty
