@@ -42,8 +42,14 @@ class LabelledStepsTest {
         assertThat(Labels.parse("[true, 0, 1.0, False]")).containsExactly(1, 0, 1, 0);
     }
 
+    @Test
+    void wordsAreLabels() {
+        assertThat(Labels.parse("yes")).containsExactly(1);
+        assertThat(Labels.parse("Bad")).containsExactly(0);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", "yes", "2", "-1", "NaN", "[]", "[1, 2]", "[1", "[null]"})
+    @ValueSource(strings = {"", "maybe", "2", "-1", "NaN", "[]", "[1, 2]", "[1", "[null]"})
     void otherLabelsAreRefused(String text) {
         assertThatThrownBy(() -> Labels.parse(text))
                 .isInstanceOf(InvalidValueException.class)
