@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds where an LLM judge's response states its verdict, and strips labels and markup from it. A yes or a number that
@@ -90,6 +91,15 @@ final class VerdictText {
         }
         if (lines.size() == 1) {
             return List.of(last.endsWith(".") && last.length() <= TAIL ? withoutReason(bare) : bare);
+        }
+        // A boxed number may be the problem's solution, so it must agree with every labelled verdict.
+        if (last.contains("\\boxed") && bare.chars().anyMatch(Character::isDigit)) {
+            return Stream.concat(
+                            Stream.of(bare),
+                            lines.stream()
+                                    .flatMap(line -> value(LABELLED, plain(line)).stream())
+                                    .map(VerdictText::withoutReason))
+                    .toList();
         }
         // A last line without words is the final verdict, valid or not.
         boolean isVerdict = bare.replaceAll("(?i)yes|no|out of", "").chars().noneMatch(Character::isLetter);

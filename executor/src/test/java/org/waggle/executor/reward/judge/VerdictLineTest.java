@@ -21,6 +21,14 @@ class VerdictLineTest {
         return Reply.of(text, false, 9);
     }
 
+    @Test
+    void aBoxedSolutionDoesNotOverrideALabelledScore() {
+        assertThat(GRADE.scores(reply("Score: 8\nIt correctly gets\n\\boxed{4}")))
+                .isEmpty();
+        assertThat(GRADE.scores(reply("Score: 10\nIt correctly gets\n\\boxed{42}")))
+                .hasValue(new double[] {1});
+    }
+
     @ParameterizedTest
     @CsvSource({
         "yes, 1",
