@@ -409,7 +409,7 @@
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
       <properties><platform>osx-aarch64</platform></properties>
     </profile>
-    <!-- Only the tests tagged faults, which mvn verify leaves out: killed executors and drivers, HDFS, full disks. -->
+    <!-- Only the tests tagged faults, which mvn verify leaves out: clusters, kills, HDFS, full disks. -->
     <profile>
       <id>faults</id>
       <properties>

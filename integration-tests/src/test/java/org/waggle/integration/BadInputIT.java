@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -262,6 +263,7 @@ class BadInputIT {
     /** In a process of its own, which Spark would end. */
     @ParameterizedTest
     @ValueSource(strings = {"local[2]", "local[2,2]"})
+    @Tag("faults")
     void aTaskWithoutMemoryIsToldInOneLine(String master) throws Exception {
         String recipe =
                 Waggle.recipe(folder, "tiny.yaml", "likeness: likeness", "likeness: {type: broken, defect: exhausts}");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.driver.metrics.MetricsLine;
@@ -59,6 +60,7 @@ class BitIdenticalRunIT {
     }
 
     @Test
+    @Tag("faults")
     void anExecutorThatDiesChangesNothing() throws IOException {
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
         Path faults = folder.resolve("executor-faults");

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,7 @@ class DatasetIT {
     }
 
     @Test
+    @Tag("faults")
     void executorsOfTheirOwnReadTheSnapshot() throws IOException {
         String recipe = recipe("jsonl", "prompt: q, answer: a", "");
         data("sums.jsonl", sums("{\"q\": \"%d+%d=\", \"a\": %d}"));

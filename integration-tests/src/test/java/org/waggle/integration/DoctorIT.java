@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code waggle doctor} says of one process and of executors in JVMs of their own. */
+@Tag("faults")
 class DoctorIT {
     @TempDir
     private Path folder;

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Spark's History Server says of a run that is over. */
+@Tag("faults")
 class HistoryServerIT {
     private static final String SECRET = "honey-in-the-comb";
 

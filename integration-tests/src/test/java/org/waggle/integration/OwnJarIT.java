@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class OwnJarIT {
     }
 
     @Test
+    @Tag("faults")
     void executorsInJvmsOfTheirOwnHaveTheJar() throws Exception {
         Path witnesses = Files.createDirectories(folder.resolve("witnesses"));
         String recipe = Waggle.recipe(

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.LedgerEntry;
@@ -20,6 +21,7 @@ class ResumeIT {
     private Path folder;
 
     @Test
+    @Tag("faults")
     void killedAtAnyMomentARunGoesOnToTheSameBits() throws Exception {
         String recipe = Waggle.tiny(folder);
         RunFiles expected = Waggle.trained(recipe, folder.resolve("expected"));

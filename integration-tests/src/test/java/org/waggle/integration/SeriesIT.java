@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.integration.component.Faults;
@@ -228,6 +229,7 @@ class SeriesIT {
     }
 
     @Test
+    @Tag("faults")
     void aNightThatIsKilledGoesOnWithItsOwnDataToTheSameBits() throws Exception {
         arrive(1);
         assertEnds(night(), BETTER, "better");

@@ -8,12 +8,14 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.JsonLinesLog;
 
 /** On a real HDFS. */
+@Tag("faults")
 class StorageOnHdfsIT extends StorageContract {
     @TempDir
     private static Path disks;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.LedgerEntry;
@@ -63,6 +64,7 @@ class SwarmIT {
     }
 
     @Test
+    @Tag("faults")
     void killedAndResumedItEndsWithTheSameBitsOfEveryNode() throws Exception {
         RunFiles run = new RunFiles(folder.resolve("run"));
         try (WaggleProcess process =
