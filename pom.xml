@@ -414,6 +414,8 @@
       <id>faults</id>
       <properties>
         <integration.tags>faults</integration.tags>
+        <!-- These tests start several JVMs each, and wait for them with time limits. -->
+        <forkCount>1</forkCount>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
       </properties>
