@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,31 +27,22 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.run.RunSurroundings;
-import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** From a short recipe and its files or table to the snapshot and its summary. */
+@ExtendWith(SharedSpark.class)
 class DatasetFormatsIT {
     private static final String GRPO = "{type: grpo, sampler: {settings: {max-tokens: 4}}}";
 
-    private static JavaSparkContext spark;
+    private final JavaSparkContext spark =
+            JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext());
 
     @TempDir
     private Path folder;
 
     private final List<String> log = new ArrayList<>();
-
-    @BeforeAll
-    static void start() {
-        spark = SparkSessions.open("test", "local[2]", Map.of("spark.ui.enabled", "false"));
-    }
-
-    @AfterAll
-    static void stop() {
-        spark.stop();
-    }
 
     /** Writes lines in which single quotes stand for double ones, and returns a task without held-out rows. */
     private String write(String name, String... lines) throws IOException {

@@ -15,9 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +28,6 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.Consumers;
 import org.waggle.driver.dataset.validation.Needs;
-import org.waggle.driver.spark.SparkSessions;
 import org.waggle.executor.task.Addition;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
@@ -39,26 +37,18 @@ import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Unfit;
 
 /** Training problems that give held-out ones away. */
+@ExtendWith(SharedSpark.class)
 class DecontaminationIT {
     private static final Decontamination HALF = new Decontamination.NGrams(0.5, 8, "");
     private static final Needs NOTHING = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>());
 
-    private static JavaSparkContext spark;
+    private final JavaSparkContext spark =
+            JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext());
 
     @TempDir
     private Path folder;
 
     private final List<String> told = new ArrayList<>();
-
-    @BeforeAll
-    static void start() {
-        spark = SparkSessions.open("test", "local[2]", Map.of("spark.ui.enabled", "false"));
-    }
-
-    @AfterAll
-    static void stop() {
-        spark.stop();
-    }
 
     private String file(String name, Stream<String> questions) throws IOException {
         return Files.write(folder.resolve(name), questions.toList()).toString();
