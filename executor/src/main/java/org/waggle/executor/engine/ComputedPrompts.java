@@ -95,10 +95,10 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     }
 
     private List<PtNDArray> compute(List<int[]> part) {
-        int rows = Padding.rows(part.size());
+        // Needs no padding rows: a padded prompt alone has enough rows for every matrix product.
+        int rows = part.size();
         int[] ids = new int[rows * length];
         int[] counts = new int[rows];
-        Arrays.fill(counts, 1);
         for (int row = 0; row < part.size(); row++) {
             int[] prompt = part.get(row);
             System.arraycopy(prompt, 0, ids, row * length, prompt.length);
