@@ -68,9 +68,4 @@ final class GivenRollouts implements Rollouts {
     public boolean areFresh() {
         return false;
     }
-
-    @Override
-    public double temperature() {
-        return phase.sampler().settings().scoringTemperature();
-    }
 }

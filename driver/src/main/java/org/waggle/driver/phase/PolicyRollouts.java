@@ -9,12 +9,10 @@ import org.waggle.executor.score.ScoreWorker;
 
 /** Completions that the current policies sample on the executors. */
 final class PolicyRollouts implements Rollouts {
-    private final Reinforcement phase;
     private final RolloutStage rolloutStage;
     private final RolloutRounds rounds;
 
     PolicyRollouts(Reinforcement phase, RunContext context) {
-        this.phase = phase;
         this.rolloutStage = new RolloutStage(context);
         this.rounds = new RolloutRounds(phase, context);
     }
@@ -27,15 +25,5 @@ final class PolicyRollouts implements Rollouts {
                         decisions.step(),
                         judges,
                         () -> rolloutStage.run(rounds.workers(), requests, policies, rounds.notes(round))));
-    }
-
-    @Override
-    public boolean areFresh() {
-        return true;
-    }
-
-    @Override
-    public double temperature() {
-        return phase.sampler().settings().scoringTemperature();
     }
 }

@@ -1,6 +1,7 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.replay.RecordedStage;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.state.Policies;
@@ -27,7 +28,7 @@ record RecordedRollouts(RecordedStage stage) implements Rollouts {
     }
 
     @Override
-    public double temperature() {
+    public double temperature(SamplingSettings settings) {
         return stage.samples().temperature();
     }
 }

@@ -69,7 +69,7 @@ final class ReinforcementSource implements ExperienceSource {
                 worker.choosesTokens() ? selectStage.counted(plan, items) : plan,
                 own.summaries(),
                 numbers,
-                rollouts.temperature(),
+                rollouts.temperature(phase.sampler().settings()),
                 rollouts.areFresh(),
                 decisions.statesAfter(scored.summaries()),
                 biases,

@@ -1,6 +1,7 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.state.Policies;
@@ -21,8 +22,12 @@ interface Rollouts {
     }
 
     /** Returns whether the run's policies sampled them for this step, as opposed to recorded or given completions. */
-    boolean areFresh();
+    default boolean areFresh() {
+        return true;
+    }
 
-    /** What the logits were divided by, above 0. */
-    double temperature();
+    /** Returns what the logits were divided by, above 0, in a phase with these settings. */
+    default double temperature(SamplingSettings settings) {
+        return settings.scoringTemperature();
+    }
 }

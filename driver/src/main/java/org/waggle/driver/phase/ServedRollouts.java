@@ -95,14 +95,4 @@ final class ServedRollouts implements Rollouts {
                 (requests, round) -> fleet.sampling(servers ->
                         rounds.scored(decisions.step(), judges, () -> sampling.of(requests, servers, round))));
     }
-
-    @Override
-    public boolean areFresh() {
-        return true;
-    }
-
-    @Override
-    public double temperature() {
-        return phase.sampler().settings().scoringTemperature();
-    }
 }

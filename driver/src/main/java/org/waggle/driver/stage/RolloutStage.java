@@ -33,7 +33,6 @@ public final class RolloutStage {
     public static final Notes NO_NOTES = (policy, groups) -> groups;
 
     private final RunContext context;
-    private final Placement clients;
 
     /** Annotates groups while the policy that sampled them is open. */
     @FunctionalInterface
@@ -45,7 +44,6 @@ public final class RolloutStage {
     /** The stage of a run. */
     public RolloutStage(RunContext context) {
         this.context = context;
-        this.clients = Placement.on(context.spark().getConf(), context.engine().placement());
     }
 
     /**
@@ -71,6 +69,8 @@ public final class RolloutStage {
 
     /** As {@link #run}, from inference servers. Its lanes open no policy and reserve no GPU. */
     public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
+        Placement clients =
+                Placement.on(context.spark().getConf(), context.engine().placement());
         return shuffled(clients.scoring(sampled(requests, List.of(), fromServers(worker, servers))));
     }
 
