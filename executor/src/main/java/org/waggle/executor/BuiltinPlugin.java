@@ -34,6 +34,7 @@ import org.waggle.executor.composer.GatedByPriority;
 import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
 import org.waggle.executor.evaluator.ContaminationAudit;
@@ -168,6 +169,7 @@ public final class BuiltinPlugin implements Plugin {
 
     private static void judge(ComponentRegistry registry) {
         registry.add(Reward.class, "exact-match", ExactMatch.class)
+                .add(Reward.class, "environment", EnvironmentReward.class)
                 .add(Reward.class, "column", Column.class)
                 .add(Reward.class, "format-tags", FormatTags.class)
                 .add(Reward.class, "http", HttpReward.class)

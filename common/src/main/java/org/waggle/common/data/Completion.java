@@ -1,8 +1,11 @@
 package org.waggle.common.data;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One sampled continuation of a prompt, with everything about its making that can't be rebuilt later.
@@ -46,6 +49,15 @@ public record Completion(
      */
     public static final String INITIAL_LOG_RATIO = "initial_log_ratio";
 
+    /** Name in {@code extra} of an episode's transcript; {@code Trajectory} reads it. */
+    public static final String EPISODE = "episode";
+
+    /** Name in {@code extra} of the reason why an episode failed; absent if it did not. */
+    public static final String EPISODE_FAILURE = "episode_failure";
+
+    /** Name in {@code extra} of {@link #turnRewards}, separated by commas. */
+    public static final String TURN_REWARDS = "turn_rewards";
+
     /** Copies {@code extra} in the order of its names, and checks that the trace is as long as the tokens. */
     public Completion {
         extra = Collections.unmodifiableMap(new TreeMap<>(extra));
@@ -67,8 +79,33 @@ public record Completion(
         return new Completion(sample, tokens, text, other, stop, origin, extra);
     }
 
-    /** Number of sampled tokens. */
+    /** Returns this completion with untrained tokens in front of it. */
+    Completion after(int[] prefix) {
+        int[] all = IntStream.concat(IntStream.of(prefix), IntStream.of(tokens)).toArray();
+        TokenTrace longer = TokenTrace.concat(List.of(TokenTrace.untrained(prefix.length), trace));
+        if (trace.values().length > 0) {
+            float[] values = new float[all.length + 1];
+            System.arraycopy(trace.values(), 0, values, prefix.length, trace.values().length);
+            longer = longer.with(values);
+        }
+        return new Completion(sample, all, text, longer, stop, origin, extra);
+    }
+
+    /** Number of tokens, including an episode's observations. */
     public int length() {
         return tokens.length;
+    }
+
+    /** Returns the number of tokens without an episode's observations. */
+    public int sampledLength() {
+        return extra.containsKey(EPISODE) ? trace.trainedTokens() : length();
+    }
+
+    /** Returns the composed reward of each turn of a scored episode; empty if the composer provides none. */
+    public double[] turnRewards() {
+        return Stream.ofNullable(extra.get(TURN_REWARDS))
+                .flatMap(rewards -> Stream.of(rewards.split(",")))
+                .mapToDouble(Double::parseDouble)
+                .toArray();
     }
 }

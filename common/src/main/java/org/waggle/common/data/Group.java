@@ -1,5 +1,7 @@
 package org.waggle.common.data;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.failure.RunException;
 
@@ -46,8 +48,32 @@ public record Group(
                 "Invalid sample: %d (must be one of the %d samples of group %s)", sample, completions.size(), id);
     }
 
+    /**
+     * Joins the completions of parts of one group. Where their prompts differ, as the openings of episodes may, the
+     * common prefix becomes the prompt, and the rest of each becomes untrained tokens of its completions.
+     */
+    public static Group concat(List<Group> parts) {
+        int[] first = parts.get(0).promptTokens;
+        int common = parts.stream()
+                .mapToInt(part -> Arrays.mismatch(first, part.promptTokens))
+                .filter(index -> index >= 0)
+                .min()
+                .orElse(first.length);
+        List<Completion> completions = new ArrayList<>();
+        for (Group part : parts) {
+            int[] rest = Arrays.copyOfRange(part.promptTokens, common, part.promptTokens.length);
+            part.completions.forEach(each -> completions.add(rest.length == 0 ? each : each.after(rest)));
+        }
+        return parts.get(0).with(Arrays.copyOf(first, common), completions);
+    }
+
+    /** Returns the same group with another prompt and its completions. */
+    public Group with(int[] prompt, List<Completion> others) {
+        return new Group(id, problem, prompt, policyVersion, settings, others);
+    }
+
     /** The same group with other completions. */
     public Group with(List<Completion> others) {
-        return new Group(id, problem, promptTokens, policyVersion, settings, others);
+        return with(promptTokens, others);
     }
 }

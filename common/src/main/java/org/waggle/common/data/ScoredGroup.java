@@ -1,6 +1,5 @@
 package org.waggle.common.data;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -68,12 +67,10 @@ public record ScoredGroup(Group group, SortedMap<String, Scores> channels, doubl
 
     /** This group with the completions that a later rollout round drew for it. */
     public ScoredGroup followedBy(ScoredGroup later) {
-        List<Completion> completions = new ArrayList<>(group.completions());
-        completions.addAll(later.group.completions());
         Map<String, Scores> joined = new TreeMap<>(channels);
         later.channels.forEach((name, scores) -> joined.merge(name, scores, Scores::followedBy));
         double[] all = DoubleStream.concat(DoubleStream.of(rewards), DoubleStream.of(later.rewards))
                 .toArray();
-        return new ScoredGroup(group.with(completions), joined, all);
+        return new ScoredGroup(Group.concat(List.of(group, later.group)), joined, all);
     }
 }

@@ -1,6 +1,8 @@
 package org.waggle.common.data;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What the policy said of each token that it drew; all arrays are [tokens].
@@ -36,6 +38,32 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         return new TokenTrace(logpSampled, logpPolicy, entropy, trained);
     }
 
+    /** Returns the trace of tokens that the policy did not sample: all zeros, and none trained. */
+    public static TokenTrace untrained(int tokens) {
+        return new TokenTrace(new float[tokens], new float[tokens], new float[tokens], new boolean[tokens]);
+    }
+
+    /** Joins traces, without their critic values. */
+    public static TokenTrace concat(List<TokenTrace> parts) {
+        TokenTrace all = untrained(parts.stream().mapToInt(TokenTrace::length).sum());
+        int at = 0;
+        for (TokenTrace part : parts) {
+            System.arraycopy(part.logpSampled, 0, all.logpSampled, at, part.length());
+            System.arraycopy(part.logpPolicy, 0, all.logpPolicy, at, part.length());
+            System.arraycopy(part.entropy, 0, all.entropy, at, part.length());
+            System.arraycopy(part.trained, 0, all.trained, at, part.length());
+            at += part.length();
+        }
+        return all;
+    }
+
+    /** Returns the index of the last token in each run of trained tokens, which in an episode is a turn. */
+    public int[] turnEnds() {
+        return IntStream.range(0, trained.length)
+                .filter(token -> trained[token] && (token + 1 == trained.length || !trained[token + 1]))
+                .toArray();
+    }
+
     /**
      * The same with fewer tokens that count: those of {@code among} that counted before.
      *
@@ -68,21 +96,21 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         return count;
     }
 
-    /** Sum of the untruncated log-probabilities, in nats. */
+    /** Returns the sum of the trained tokens' untruncated log-probabilities, in nats. */
     public double logp() {
-        double sum = 0;
-        for (float token : logpPolicy) {
-            sum += token;
-        }
-        return sum;
+        return sumOfTrained(logpPolicy);
     }
 
-    /** Mean entropy in nats; 0 for an empty trace. */
+    /** Returns the mean entropy of the trained tokens in nats; 0 if there is none. */
     public double meanEntropy() {
+        return sumOfTrained(entropy) / Math.max(1, trainedTokens());
+    }
+
+    private double sumOfTrained(float[] numbers) {
         double sum = 0;
-        for (float value : entropy) {
-            sum += value;
+        for (int token = 0; token < numbers.length; token++) {
+            sum += trained[token] ? numbers[token] : 0;
         }
-        return entropy.length == 0 ? 0 : sum / entropy.length;
+        return sum;
     }
 }

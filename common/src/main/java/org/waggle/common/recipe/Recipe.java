@@ -19,6 +19,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
@@ -31,6 +32,8 @@ import org.waggle.common.spi.Tracker;
  * @param seed everything random follows from it
  * @param models the models of the run by name
  * @param task where problems come from
+ * @param environment what the policy interacts with
+ * @param episodes the limits of that interaction
  * @param rewards the reward channels by name
  * @param evaluators what is measured on held-out problems, by name
  * @param engine how the work is cut up
@@ -56,6 +59,12 @@ public record Recipe(
 
         @Doc("Dataset or problem generator. Defaults to the first task set in a phase.")
         Task task,
+
+        @Later @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")
+        Environment environment,
+
+        @Later @Default("{}") @Doc("Limits on the turns and tokens of an episode.")
+        EpisodeRecipe episodes,
 
         @Default("{}") @Doc("Reward functions by name. Each scores every completion and forms one reward channel.")
         Map<String, Reward> rewards,
@@ -112,47 +121,12 @@ public record Recipe(
 
     /** Contradictions between keys, all of them, one sentence each; empty for a sound recipe. */
     public List<String> contradictions() {
-        List<String> found = new ArrayList<>();
-        List<String> names = phases.stream().map(PhaseRecipe::name).toList();
-        if (names.stream().distinct().count() < names.size()) {
-            found.add("Invalid phases: %s (names must be unique)".formatted(names));
-        }
-        if (task instanceof RecipeTask) {
-            found.add("Invalid task: recipe (only valid as the task of a phase)");
-        }
-        for (PhaseRecipe phase : phases) {
-            found.addAll(phase.contradictions(of(phase)));
-            if (sharesRollouts() && phase.hasOwnTask()) {
-                found.add(ofNodes(phase, "task"));
-            }
-            if (sharesRollouts() && !phase.rewards().isEmpty()) {
-                found.add(ofNodes(phase, "rewards"));
-            }
-        }
-        models.forEach((key, model) -> {
-            if (model instanceof ModelRecipe.Copy copy) {
-                found.addAll(copy.contradictions(key, this));
-            }
-        });
-        found.addAll(new NodeContradictions(this).found());
-        found.addAll(rollouts.contradictions(this));
-        found.addAll(exchange.contradictions(this));
-        evaluators.forEach((key, evaluator) -> found.addAll(contradictions(key, evaluator)));
-        if (!checkpoints.best().isEmpty() && !measured().contains(checkpoints.best())) {
-            found.add("Invalid checkpoints.best: %s (must be empty or one of %s)"
-                    .formatted(checkpoints.best(), measured()));
-        }
-        found.addAll(scheduled.contradictions(this));
-        return found;
+        return new RecipeContradictions(this).found();
     }
 
-    private boolean sharesRollouts() {
-        return !(nodes.isEmpty() && exchange instanceof ExchangeRecipe.None);
-    }
-
-    private static String ofNodes(PhaseRecipe phase, String key) {
-        return "Invalid phases.%s.%s: (must be the recipe's where nodes share their rollouts)"
-                .formatted(phase.name(), key);
+    /** Returns whether completions are multi-turn episodes. */
+    public boolean hasEnvironment() {
+        return !(environment instanceof Environment.None);
     }
 
     /** All that is measured, as EVALUATOR/METRIC. */
@@ -165,11 +139,6 @@ public record Recipe(
     /** Held-out problems that an evaluator takes: all, where fewer are held out than it would. */
     public int problems(Evaluator evaluator) {
         return (int) Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
-    }
-
-    private List<String> contradictions(String key, Evaluator evaluator) {
-        String objection = evaluator.objection(rewards.keySet());
-        return objection.isEmpty() ? List.of() : List.of("Invalid evaluators.%s: %s".formatted(key, objection));
     }
 
     /** What a reward that fails means to evaluators: what all phases with rewards say, if they agree; else it stops. */
@@ -233,6 +202,8 @@ public record Recipe(
                 seed,
                 models,
                 otherTask,
+                environment,
+                episodes,
                 rewards,
                 evaluators,
                 engine,
@@ -295,6 +266,8 @@ public record Recipe(
                 seed,
                 models,
                 task,
+                environment,
+                episodes,
                 otherRewards,
                 fewer,
                 engine,
@@ -321,6 +294,8 @@ public record Recipe(
                 seed,
                 models,
                 task,
+                environment,
+                episodes,
                 rewards,
                 evaluators,
                 engine,
@@ -369,6 +344,8 @@ public record Recipe(
                 otherSeed,
                 others,
                 task,
+                environment,
+                episodes,
                 rewards,
                 evaluators,
                 engine,

@@ -19,6 +19,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Environment;
 
 /** What a recipe can say: the keys of every record, and the components of every axis. */
 final class RecipeSchema {
@@ -60,6 +61,7 @@ final class RecipeSchema {
             Map.entry(
                     RolloutsRecipe.class,
                     Map.of("local", RolloutsRecipe.Local.class, "vllm", RolloutsRecipe.Vllm.class)),
+            Map.entry(Environment.class, Map.of("none", Environment.None.class)),
             Map.entry(ExchangeRecipe.class, Map.of("none", ExchangeRecipe.None.class)),
             Map.entry(PromptRecipe.class, Map.of("plain", PromptRecipe.Plain.class, "chat", PromptRecipe.Chat.class)));
 

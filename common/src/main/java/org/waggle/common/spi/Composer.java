@@ -16,6 +16,17 @@ public interface Composer extends Component {
     double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context);
 
     /**
+     * Returns the part of one episode's composed reward that each turn earned, [turns], or nothing. Estimators that
+     * assign credit by token add the rest to the last turn.
+     *
+     * @param channels as for {@link #compose}; {@link Scores#steps} are turn rewards if there is one for each turn
+     * @param index of the episode in the channels' scores
+     */
+    default double[] turnRewards(SortedMap<String, Scores> channels, int index, int turns) {
+        return new double[0];
+    }
+
+    /**
      * Complains about channels that this composer needs and doesn't get, or gets and doesn't use; empty if all is well.
      */
     default String objection(Collection<String> channels) {

@@ -24,42 +24,42 @@ class RecipeWriterTest {
     @Test
     void keysStandInTheOrderOfTheRecordsWithTypeFirst() {
         assertThat(writer.write(sound.read())).startsWith("""
-                        name: sound
-                        seed: 1
-                        models:
-                          policy:
-                            type: random-llama
-                            alphabet: 0123456789+=
-                            hidden-size: 64
-                            intermediate-size: 176
-                            layers: 2
-                            heads: 4
-                            key-value-heads: 2
-                            max-positions: 32
-                            rope-theta: 10000
-                            tied-embeddings: true
-                            init-std: 0.02
-                        task:
-                          type: addition
-                          max-operand: 99
-                        rewards:
-                          correct: exact-match
-                        evaluators:
-                          held-out:
-                            type: pass-at-k
-                            problems: 256
-                            ks:
-                              - 1
-                              - 4
-                            sampling:
-                              temperature: 1
-                              top-k: 0
-                              top-p: 1
-                              min-p: 0
-                              min-tokens: 0
-                              max-tokens: 8
-                              stop: []
-                        """).contains("\n      epsilon: 1e-8\n");
+            name: sound
+            seed: 1
+            models:
+              policy:
+                type: random-llama
+                alphabet: 0123456789+=
+                hidden-size: 64
+                intermediate-size: 176
+                layers: 2
+                heads: 4
+                key-value-heads: 2
+                max-positions: 32
+                rope-theta: 10000
+                tied-embeddings: true
+                init-std: 0.02
+            task:
+              type: addition
+              max-operand: 99
+            rewards:
+              correct: exact-match
+            evaluators:
+              held-out:
+                type: pass-at-k
+                problems: 256
+                ks:
+                  - 1
+                  - 4
+                sampling:
+                  temperature: 1
+                  top-k: 0
+                  top-p: 1
+                  min-p: 0
+                  min-tokens: 0
+                  max-tokens: 8
+                  stop: []
+            """).contains("\n      epsilon: 1e-8\n");
     }
 
     @ParameterizedTest
@@ -126,6 +126,8 @@ class RecipeWriterTest {
                 recipe.seed(),
                 Map.of("policy", model),
                 recipe.task(),
+                recipe.environment(),
+                recipe.episodes(),
                 recipe.rewards(),
                 recipe.evaluators(),
                 recipe.engine(),

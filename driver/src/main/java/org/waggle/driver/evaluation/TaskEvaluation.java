@@ -20,6 +20,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
+import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
@@ -78,7 +79,7 @@ public record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, i
         return new RolloutWorker(
                 Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new AskedTask(recipe.task(), evaluator)),
                 split(recipe),
-                new Guarded<>("sampler", new PlainSampler(evaluator.sampling()), TIMEOUT_SECONDS),
+                new SingleTurns(new Guarded<>("sampler", new PlainSampler(evaluator.sampling()), TIMEOUT_SECONDS)),
                 seed,
                 seed.at("evaluation"),
                 SLOTS);

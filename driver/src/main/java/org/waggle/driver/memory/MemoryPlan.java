@@ -283,6 +283,9 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
     }
 
     private int longestPrompt(Recipe view) {
+        if (view.hasEnvironment()) {
+            return view.episodes().maxPromptTokens();
+        }
         NodeRecipe node = view.node(model.name());
         return DerivedTask.source(node.task()) instanceof RowTask dataset
                 ? dataset.maxTokens()

@@ -246,6 +246,7 @@ public record Reinforcement(
         found.addAll(contradictionsOfCompletions());
         found.addAll(contradictionsOfCritic(recipe));
         found.addAll(new ServerLimits(this, recipe.rollouts()).contradictions());
+        found.addAll(new EnvironmentLimits(this, recipe).contradictions());
         if (objective.comparesPairs() && !selector.picksPairs()) {
             found.add(
                     "Invalid phases.%s.selector: it does not select pairs (must select pairs for a pairwise objective)"

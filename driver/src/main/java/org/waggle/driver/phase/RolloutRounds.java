@@ -100,7 +100,7 @@ final class RolloutRounds {
         return context.each(node -> new RolloutWorker(
                 context.task(node),
                 Split.TRAIN,
-                context.guarded("sampler", phase.sampler(), phase),
+                context.sampler(context.guarded("sampler", phase.sampler(), phase)),
                 context.seed(node),
                 context.seed().at("rollout"),
                 context.engine().slots()));

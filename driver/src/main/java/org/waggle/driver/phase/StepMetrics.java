@@ -53,7 +53,7 @@ public final class StepMetrics {
                     .ifPresent(mean -> metrics.put("reward/" + channel, mean));
         }
         metrics.put("frac_reward_zero_std", mean(batch.stream().mapToDouble(group -> group.hasEqualRewards() ? 1 : 0)));
-        metrics.put("completions/mean_length", mean(samples.stream().mapToDouble(SampleSummary::tokens)));
+        metrics.put("completions/mean_length", mean(samples.stream().mapToDouble(SampleSummary::trainedTokens)));
         metrics.put(
                 "completions/clipped_ratio",
                 mean(samples.stream().mapToDouble(sample -> sample.stop() == StopReason.LENGTH ? 1 : 0)));
@@ -106,7 +106,7 @@ public final class StepMetrics {
     public static long tokens(List<GroupSummary> batch) {
         return batch.stream()
                 .flatMap(group -> group.samples().stream())
-                .mapToLong(SampleSummary::tokens)
+                .mapToLong(SampleSummary::trainedTokens)
                 .sum();
     }
 

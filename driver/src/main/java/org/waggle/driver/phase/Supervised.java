@@ -13,6 +13,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.episode.ExpertTask;
 import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
@@ -57,6 +59,17 @@ public record Supervised(
     @Override
     public ItemMaker items(Guarded<Task> task, Seed seed, int positions) {
         return new DemonstrationWorker(task, seed, positions);
+    }
+
+    /** A phase with its own task trains on that task's conversations as they are. */
+    @Override
+    public Guarded<Task> examples(RunContext context, int node) {
+        Guarded<Task> own = context.task(node);
+        int turns = context.recipe().episodes().maxTurns();
+        return context.environment()
+                .filter(environment -> !hasOwnTask())
+                .map(environment -> own.with(new ExpertTask(own.component(), environment, turns)))
+                .orElse(own);
     }
 
     @Override

@@ -27,6 +27,11 @@ public interface TextPhase extends Phase {
      */
     ItemMaker items(Guarded<Task> task, Seed seed, int positions);
 
+    /** Returns the task that a node's items are made from. */
+    default Guarded<Task> examples(RunContext context, int node) {
+        return context.task(node);
+    }
+
     @Override
     default int updatesPerStep() {
         return 1;
@@ -42,7 +47,7 @@ public interface TextPhase extends Phase {
         return new TextSource(
                 context,
                 node -> items(
-                        context.task(node),
+                        examples(context, node),
                         context.seed(node),
                         context.specs().get(node).shape().maxPositions()));
     }

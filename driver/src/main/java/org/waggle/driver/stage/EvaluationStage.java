@@ -86,7 +86,8 @@ public final class EvaluationStage {
         RolloutWorker roller = new RolloutWorker(
                 context.task().with(new AskedTask(context.recipe().task(), evaluator)),
                 Split.HELD_OUT,
-                new Guarded<>("sampler of evaluator " + name, new PlainSampler(evaluator.sampling()), timeout),
+                context.sampler(
+                        new Guarded<>("sampler of evaluator " + name, new PlainSampler(evaluator.sampling()), timeout)),
                 context.seed(),
                 seed,
                 context.engine().slots());

@@ -54,10 +54,10 @@ public final class PreviewStage {
         RolloutWorker worker = new RolloutWorker(
                 context.task(),
                 Split.HELD_OUT,
-                new Guarded<>(
+                context.sampler(new Guarded<>(
                         "sampler of the preview",
                         new PlainSampler(settings.orElseThrow()),
-                        context.engine().componentTimeoutSeconds()),
+                        context.engine().componentTimeoutSeconds())),
                 context.seed(),
                 context.seed().at("preview"),
                 Math.min(PROMPTS, context.engine().slots()));
@@ -90,7 +90,7 @@ public final class PreviewStage {
                 1,
                 0,
                 0,
-                Math.min(tokens, MAX_TOKENS),
+                recipe.hasEnvironment() ? tokens : Math.min(tokens, MAX_TOKENS),
                 own.map(SamplingSettings::stop).orElse(List.of())));
     }
 

@@ -11,6 +11,7 @@ import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
@@ -50,6 +51,11 @@ public final class RunCode implements AutoCloseable {
             Step last = schedule.at(Math.max(1, Math.min(finished, schedule.size())));
             return TrainerState.after(finished < 1 ? 0 : last.inPhase(), last.phase(), recipe.task());
         });
+    }
+
+    /** Returns a recipe's environment, bound to the run's code. */
+    Environment environment(Recipe recipe) {
+        return recipe.environment();
     }
 
     private SortedMap<String, Reward> bind(Map<String, Reward> rewards, Supplier<TrainerState> state) {

@@ -9,19 +9,25 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.storage.StorageLevel;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.ShardCut;
 import org.waggle.driver.state.StateHolding;
+import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.vllm.Fleet;
 
 /**
@@ -126,6 +132,23 @@ public record RunContext(
     /** Where a node's training problems come from. */
     public Guarded<Task> task(int node) {
         return Guarded.of(nodeRecipes().get(node).task(), engine().componentTimeoutSeconds());
+    }
+
+    /** Returns the recipe's environment, ready to run on executors; empty in single-turn training. */
+    public Optional<Guarded<Environment>> environment() {
+        String name = "environment " + recipe.environment().getClass().getSimpleName();
+        return recipe.hasEnvironment()
+                ? Optional.of(new Guarded<>(name, code.environment(recipe), engine().componentTimeoutSeconds()))
+                : Optional.empty();
+    }
+
+    /** Returns what samples groups with a sampler's settings: episodes if there is an environment. */
+    public GroupSampler sampler(Guarded<Sampler> sampler) {
+        SamplingSettings settings = sampler.component().settings();
+        return environment()
+                .<GroupSampler>map(
+                        environment -> new Episodes(environment, recipe.episodes(), settings, engine().slots()))
+                .orElseGet(() -> new SingleTurns(sampler));
     }
 
     /** What a node's training problems follow from. */

@@ -11,6 +11,7 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.GradientTransport;
@@ -27,6 +28,7 @@ import org.waggle.common.recipe.ReferenceRecipe.None;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.common.recipe.ScheduledRecipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Selector;
@@ -93,6 +95,8 @@ class ContradictionsTest {
                                 new ModelRecipe.Pretrained(
                                         "folder", new PromptRecipe.Plain(), new AdapterRecipe.None())),
                         task,
+                        new Environment.None(),
+                        EpisodeRecipe.DEFAULT,
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
                         new EngineRecipe(
@@ -129,7 +133,8 @@ class ContradictionsTest {
     void allAreToldTogether() {
         assertThat(problems(1, "exakt", "right", 0.1))
                 .containsExactlyInAnyOrder(
-                        "Invalid phases.rl.allocator: groups of 1 (must be >= 2: the advantage compares the completions of a problem)",
+                        "Invalid phases.rl.allocator: groups of 1 (must be >= 2: the advantage compares the"
+                                + " completions of a problem)",
                         "Invalid phases.rl.composer: weights of [exakt] (must list exactly these rewards: [exact])",
                         "Invalid phases.rl.reference: none (must not be none: the objective needs a reference policy)",
                         "Invalid evaluators.held-out: channel right (must be one of the rewards [exact])");
@@ -155,11 +160,14 @@ class ContradictionsTest {
                         + " phase of type rl, which samples one)");
         assertThat(problems(pairs(new CrossEntropy(), none), calculations, "exact"))
                 .containsExactlyInAnyOrder(
-                        "Invalid phases.pairs.objective: it trains on single completions (must be a pairwise objective)",
-                        "Invalid phases.pairs: pairs (must have a task with preference pairs: columns chosen and rejected)");
+                        "Invalid phases.pairs.objective: it trains on single completions (must be a pairwise"
+                                + " objective)",
+                        "Invalid phases.pairs: pairs (must have a task with preference pairs: columns chosen and"
+                                + " rejected)");
         assertThat(problems(pairs(new Dpo(0.1), none), sums, "exact"))
                 .containsExactly(
-                        "Invalid phases.pairs.reference: none (must not be none: the objective needs a reference policy)");
+                        "Invalid phases.pairs.reference: none (must not be none: the objective needs a reference"
+                                + " policy)");
         assertThat(problems(
                         new Supervised("sft", "policy", 1, 1, new Slic(1), OPTIMIZER, 0, new RecipeTask()),
                         sums,
@@ -175,7 +183,8 @@ class ContradictionsTest {
     void anObjectiveThatComparesWantsASelectorOfPairs() {
         assertThat(problems(rl(new All()), new Addition(0, 9, 9, "{a}+{b}=", 10, 0), "exact"))
                 .containsExactly(
-                        "Invalid phases.rl.selector: it does not select pairs (must select pairs for a pairwise objective)");
+                        "Invalid phases.rl.selector: it does not select pairs (must select pairs for a pairwise"
+                                + " objective)");
         assertThat(problems(rl(new BestAndWorst(0.5)), new Addition(0, 9, 9, "{a}+{b}=", 10, 0), "exact"))
                 .isEmpty();
     }

@@ -5,13 +5,16 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
 
 /**
- * What came of each token against what the critic V expected. The reward r comes with the last of T tokens:
+ * What came of each token against what the critic V expected. Only the T trained tokens are time steps, so the
+ * observations of an episode neither discount nor decay. A turn's reward comes with its last token, and the rest of the
+ * reward with the last of all:
  *
  * <pre>
  * d_t = r_t + gamma V_(t+1) - V_t, with V_T = 0
@@ -57,20 +60,35 @@ public record GeneralizedAdvantage(
         float[][] advantages = new float[group.rewards().length][];
         for (int place = 0; place < advantages.length; place++) {
             Completion completion = group.group().completions().get(place);
-            advantages[place] = advantages(completion.trace().values(), completion.length(), group.rewards()[place]);
+            advantages[place] = advantages(completion.trace(), tokenRewards(completion, group.rewards()[place]));
         }
         return advantages;
     }
 
-    private float[] advantages(float[] values, int tokens, double reward) {
-        float[] advantages = new float[tokens];
+    private static double[] tokenRewards(Completion completion, double total) {
+        double[] rewards = new double[completion.length()];
+        double[] byTurn = completion.turnRewards();
+        int[] ends = completion.trace().turnEnds();
+        double rest = total;
+        for (int turn = 0; turn < ends.length; turn++) {
+            boolean isLast = turn + 1 == ends.length;
+            rewards[ends[turn]] = isLast ? rest : (turn < byTurn.length ? byTurn[turn] : 0);
+            rest -= rewards[ends[turn]];
+        }
+        return rewards;
+    }
+
+    private float[] advantages(TokenTrace trace, double[] rewards) {
+        float[] values = trace.values();
+        float[] advantages = new float[rewards.length];
         double next = 0;
         double nextValue = 0;
-        for (int token = tokens - 1; token >= 0; token--) {
-            double surprise = (token == tokens - 1 ? reward : 0) + gamma * nextValue - values[token];
-            next = surprise + gamma * lambda * next;
-            nextValue = values[token];
-            advantages[token] = (float) next;
+        for (int token = rewards.length - 1; token >= 0; token--) {
+            if (trace.trained()[token]) {
+                next = rewards[token] + gamma * nextValue - values[token] + gamma * lambda * next;
+                nextValue = values[token];
+                advantages[token] = (float) next;
+            }
         }
         return advantages;
     }

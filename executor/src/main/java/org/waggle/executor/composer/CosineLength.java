@@ -39,7 +39,7 @@ public record CosineLength(
     public double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context) {
         double[] rewards = composer.compose(group, channels, context);
         for (int i = 0; i < rewards.length; i++) {
-            double share = (double) group.completions().get(i).length()
+            double share = (double) group.completions().get(i).sampledLength()
                     / group.settings().maxTokens();
             double factor = (1 - Math.cos(Math.PI * share)) / 2;
             double weighed = rewards[i] >= threshold ? 2 * factor * rewards[i] : -factor;

@@ -39,15 +39,28 @@ public record GatedByPriority(
 
     @Override
     public double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context) {
+        return composer.compose(group, gated(channels), context);
+    }
+
+    @Override
+    public double[] turnRewards(SortedMap<String, Scores> channels, int index, int turns) {
+        return composer.turnRewards(gated(channels), index, turns);
+    }
+
+    private SortedMap<String, Scores> gated(SortedMap<String, Scores> channels) {
         SortedMap<String, Scores> counting = new TreeMap<>(channels);
         counting.replaceAll((name, scores) -> {
             double[] values = scores.values().clone();
+            double[][] steps = scores.steps().clone();
             for (int i = 0; i < values.length; i++) {
-                values[i] = isOpen(priority(name), channels, i) ? values[i] : 0;
+                if (!isOpen(priority(name), channels, i)) {
+                    values[i] = 0;
+                    steps[i] = new double[steps[i].length];
+                }
             }
-            return new Scores(values, scores.steps(), scores.remarks());
+            return new Scores(values, steps, scores.remarks());
         });
-        return composer.compose(group, counting, context);
+        return counting;
     }
 
     private int priority(String channel) {

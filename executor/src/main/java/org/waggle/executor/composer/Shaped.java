@@ -39,7 +39,7 @@ public record Shaped(
     private static Scores of(Scores scores, Shaping shaping, Group group) {
         double[] values = scores.values().clone();
         for (int i = 0; i < values.length; i++) {
-            values[i] = shaping.of(values[i], group.completions().get(i).length());
+            values[i] = shaping.of(values[i], group.completions().get(i).sampledLength());
         }
         return new Scores(values, scores.steps());
     }

@@ -43,6 +43,18 @@ public record WeightedSum(
     }
 
     @Override
+    public double[] turnRewards(SortedMap<String, Scores> channels, int index, int turns) {
+        double[] rewards = new double[turns];
+        channels.forEach((name, scores) -> {
+            double[] steps = scores.steps()[index];
+            for (int turn = 0; steps.length == turns && turn < turns; turn++) {
+                rewards[turn] += weights.getOrDefault(name, 0.0) * steps[turn];
+            }
+        });
+        return rewards;
+    }
+
+    @Override
     public String objection(Collection<String> channels) {
         Set<String> rewards = new TreeSet<>(channels);
         return rewards.equals(weights.keySet())

@@ -49,7 +49,7 @@ public record Drift(
     @Override
     public SortedMap<String, Double> measure(ScoredGroup group) {
         List<Completion> completions = group.group().completions();
-        int tokens = completions.stream().mapToInt(Completion::length).sum();
+        int tokens = completions.stream().mapToInt(Completion::sampledLength).sum();
         SortedMap<String, Double> measured = new TreeMap<>(evaluator.measure(group));
         measured.put(PERPLEXITY, Math.exp(-sum(completions, Completion.INITIAL_LOGP) / tokens));
         measured.put(KL, sum(completions, Completion.INITIAL_LOG_RATIO) / completions.size());

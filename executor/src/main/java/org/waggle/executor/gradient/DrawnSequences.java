@@ -15,13 +15,12 @@ final class DrawnSequences {
     static List<TrainingSequence> of(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.completions().stream()
-                        .map(Completion::tokens)
-                        .map(tokens -> new TrainingSequence(
+                        .map(completion -> new TrainingSequence(
                                 group.promptTokens(),
-                                tokens,
-                                new float[tokens.length],
-                                new float[tokens.length],
-                                new boolean[tokens.length])))
+                                completion.tokens(),
+                                new float[completion.length()],
+                                new float[completion.length()],
+                                completion.trace().trained())))
                 .toList();
     }
 

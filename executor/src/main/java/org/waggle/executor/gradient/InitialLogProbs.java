@@ -40,11 +40,11 @@ public record InitialLogProbs(Policy initial, int microBatchTokens) {
                     .logp();
             int from = 0;
             for (TrainingItem item : micro) {
-                int to = from + item.sequences().get(0).tokens().length;
-                for (int token = from; token < to; token++) {
-                    sums[item.samples()[0]] += logp[token];
+                boolean[] trained = item.sequences().get(0).trained();
+                for (int token = 0; token < trained.length; token++) {
+                    sums[item.samples()[0]] += trained[token] ? logp[from + token] : 0;
                 }
-                from = to;
+                from += trained.length;
             }
         }
         return sums;

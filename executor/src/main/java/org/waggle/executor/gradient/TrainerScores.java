@@ -40,10 +40,22 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
         TokenScores[] scores = score(policy, DrawnSequences.of(groups), settings.scoringTemperature());
         return DrawnSequences.noted(groups, (index, completion) -> {
             TokenTrace trace = completion.trace();
-            float[] logp = settings.excludesTokens() ? scores[index].logp() : trace.logpPolicy();
+            float[] logp = settings.excludesTokens() ? masked(scores[index].logp(), trace) : trace.logpPolicy();
             return completion.with(new TokenTrace(
-                    trace.logpSampled(), logp, scores[index].entropy(), trace.trained(), trace.values()));
+                    trace.logpSampled(),
+                    logp,
+                    masked(scores[index].entropy(), trace),
+                    trace.trained(),
+                    trace.values()));
         });
+    }
+
+    /** Zeroes the scores of observations in place. */
+    private static float[] masked(float[] scores, TokenTrace trace) {
+        for (int token = 0; token < scores.length; token++) {
+            scores[token] = trace.trained()[token] ? scores[token] : 0;
+        }
+        return scores;
     }
 
     /** Returns log-probabilities and entropies, [sequences]. */

@@ -41,7 +41,7 @@ public record Length(
 
     @Override
     public double score(Problem problem, Completion completion) {
-        int tokens = completion.length();
+        int tokens = completion.sampledLength();
         if (tokens == 0 && !completion.text().isEmpty()) {
             throw RunException.input(
                     "Missing value: tokens of the completion (the reward length counts them; pass --model"

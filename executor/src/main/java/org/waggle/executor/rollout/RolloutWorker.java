@@ -4,10 +4,8 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.DecodingSession;
@@ -31,51 +29,37 @@ import org.waggle.executor.tokenizer.Prompts;
  * @param slots sequences decoded at once
  */
 public record RolloutWorker(
-        Guarded<Task> task, Split split, Guarded<Sampler> sampler, Seed runSeed, Seed drawSeed, int slots)
+        Guarded<Task> task, Split split, GroupSampler sampler, Seed runSeed, Seed drawSeed, int slots)
         implements Serializable {
 
     /** The groups that were asked for, in the order of the requests. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
         List<Sampler.Request> requests = requests(policy.spec(), policy.prompts(), wanted);
-        int longest = requests.stream()
-                .mapToInt(request -> request.prompt().length)
-                .max()
-                .orElse(0);
+        int longest = sampler.longestPrompt(policy.spec(), requests);
         try (DecodingSession session =
-                policy.decoding(slots, longest + sampler.component().settings().maxTokens())) {
-            return sample(new CollectedRollout(requests, session), policy.prompts(), version, wanted);
+                policy.decoding(slots, longest + sampler.settings().maxTokens())) {
+            return sample(policy.spec(), new CollectedRollout(requests, session), version, wanted);
         }
     }
 
     /** Samples the groups from a generator, without loading the model's weights. */
     public List<Group> run(ModelSpec model, Generator generator, long version, List<RolloutRequest> wanted) {
-        Prompts prompts = TokenizerCache.prompts(model);
-        return sample(
-                new CollectedRollout(requests(model, prompts, wanted), Optional.empty(), generator),
-                prompts,
-                version,
-                wanted);
+        List<Sampler.Request> requests = requests(model, TokenizerCache.prompts(model), wanted);
+        return sample(model, new CollectedRollout(requests, Optional.empty(), generator), version, wanted);
     }
 
-    private List<Group> sample(CollectedRollout rollout, Prompts prompts, long version, List<RolloutRequest> wanted) {
-        SamplingSettings settings = sampler.component().settings();
+    private List<Group> sample(ModelSpec model, CollectedRollout rollout, long version, List<RolloutRequest> wanted) {
         List<Sampler.Request> requests = rollout.requests();
-        List<List<Completion>> completions = sampler.askPatiently(
-                "%d groups starting at %s"
-                        .formatted(wanted.size(), wanted.get(0).group()),
-                it -> {
-                    it.sample(rollout);
-                    return new SamplerCheck(sampler, settings.maxTokens()).checked(wanted, rollout.completions());
-                });
-        return IntStream.range(0, wanted.size())
+        List<Group> empty = IntStream.range(0, wanted.size())
                 .mapToObj(i -> new Group(
                         wanted.get(i).group(),
                         requests.get(i).problem(),
                         requests.get(i).prompt(),
                         version,
-                        settings,
-                        OpenedTags.noted(prompts.text(requests.get(i).problem()), completions.get(i))))
+                        sampler.settings(),
+                        List.of()))
                 .toList();
+        return sampler.sample(model, rollout, empty);
     }
 
     private List<Sampler.Request> requests(ModelSpec model, Prompts prompts, List<RolloutRequest> wanted) {
@@ -95,7 +79,7 @@ public record RolloutWorker(
     private Sampler.Request request(ModelSpec model, Prompts prompts, Problem problem, RolloutRequest wanted) {
         return new Sampler.Request(
                 problem,
-                new PromptRoom(model, sampler.component().settings()).tokens(prompts, problem),
+                new PromptRoom(model, sampler.settings()).tokens(prompts, problem),
                 wanted.firstSample(),
                 wanted.samples(),
                 wanted.group().under(drawSeed),

@@ -2,6 +2,7 @@ package org.waggle.executor.rollout;
 
 import java.util.List;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.GroupId;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 
@@ -12,24 +13,19 @@ import org.waggle.executor.guard.Guarded;
  * @param maxTokens longest completion
  */
 record SamplerCheck(Guarded<Sampler> sampler, int maxTokens) {
-    /** The completions, [requests][completions], if they are those that were asked for. */
-    List<List<Completion>> checked(List<RolloutRequest> wanted, List<List<Completion>> completions) {
-        for (int i = 0; i < completions.size(); i++) {
-            RolloutRequest request = wanted.get(i);
-            String about = "group " + request.group();
-            List<Integer> samples =
-                    completions.get(i).stream().map(Completion::sample).toList();
-            int last = request.firstSample() + request.samples() - 1;
-            sampler.check(
-                    samples.size() == request.samples()
-                            && samples.stream().distinct().count() == samples.size()
-                            && samples.stream().allMatch(each -> each >= request.firstSample() && each <= last),
-                    "samples " + samples,
-                    "must be each of %d to %d once".formatted(request.firstSample(), last),
-                    about);
-            completions.get(i).forEach(completion -> check(completion, about + ", sample " + completion.sample()));
-        }
-        return completions;
+    /** Throws unless the completions are those that were requested. */
+    void validate(GroupId group, Sampler.Request request, List<Completion> completions) {
+        String about = "group " + group;
+        List<Integer> samples = completions.stream().map(Completion::sample).toList();
+        int last = request.firstSample() + request.samples() - 1;
+        sampler.check(
+                samples.size() == request.samples()
+                        && samples.stream().distinct().count() == samples.size()
+                        && samples.stream().allMatch(each -> each >= request.firstSample() && each <= last),
+                "samples " + samples,
+                "must be each of %d to %d once".formatted(request.firstSample(), last),
+                about);
+        completions.forEach(completion -> check(completion, about + ", sample " + completion.sample()));
     }
 
     private void check(Completion completion, String about) {

@@ -1,12 +1,15 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
@@ -54,8 +57,40 @@ public record ChannelWorker(
         return new ChannelWorker(wanted, timeoutSeconds, whenFailed, context);
     }
 
-    /** Scores a group with one channel. */
+    /** Scores a group with one channel. A failed episode counts as a failure of the reward, which never sees it. */
     Judged judge(String name, Reward reward, Group group) {
+        SortedMap<Integer, String> failures = new TreeMap<>();
+        List<Integer> order = new ArrayList<>();
+        for (int place = 0; place < group.size(); place++) {
+            Completion completion = group.completions().get(place);
+            String why = completion.extra().get(Completion.EPISODE_FAILURE);
+            if (why == null) {
+                order.add(place);
+            } else {
+                missing(RunException.input("%s", why), group.with(List.of(completion)), place, failures);
+            }
+        }
+        if (failures.isEmpty()) {
+            return judgeAll(name, reward, group);
+        }
+        Scores scores = Scores.of();
+        List<Integer> failed = List.copyOf(failures.keySet());
+        if (!order.isEmpty()) {
+            Judged intact = judgeAll(
+                    name,
+                    reward,
+                    group.with(order.stream().map(group.completions()::get).toList()));
+            intact.failures().forEach((index, why) -> failures.put(order.get(index), why));
+            scores = Objects.requireNonNull(intact.channels().get(name));
+        }
+        order.addAll(failed);
+        scores = scores.followedBy(Scores.of(
+                        failed.stream().mapToDouble(place -> Double.NaN).toArray()))
+                .at(IntStream.range(0, group.size()).map(order::indexOf).toArray());
+        return new Judged(group, new TreeMap<>(Map.of(name, scores)), failures);
+    }
+
+    private Judged judgeAll(String name, Reward reward, Group group) {
         SortedMap<Integer, String> failures = new TreeMap<>();
         StepContext own = context(group, context.seed().at("reward").at(name));
         Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);

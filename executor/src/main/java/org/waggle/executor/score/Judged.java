@@ -22,8 +22,13 @@ import org.waggle.common.data.Scores;
  * @param failures why a channel failed, by the completion's place from 0; empty unless such completions are dropped
  */
 record Judged(Group group, SortedMap<String, Scores> channels, SortedMap<Integer, String> failures) {
-    private static final Set<String> RESERVED =
-            Set.of(Completion.OPENED, Completion.GRADIENT_NORM, ScoredGroup.FAILURE);
+    private static final Set<String> RESERVED = Set.of(
+            Completion.OPENED,
+            Completion.GRADIENT_NORM,
+            Completion.EPISODE,
+            Completion.EPISODE_FAILURE,
+            Completion.TURN_REWARDS,
+            ScoredGroup.FAILURE);
 
     /**
      * Merges the results of single channels; a completion keeps the first of its failures, and is dropped if no channel

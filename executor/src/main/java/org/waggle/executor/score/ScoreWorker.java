@@ -1,9 +1,14 @@
 package org.waggle.executor.score;
 
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
@@ -44,11 +49,35 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
     private ScoredGroup compose(Judged judged) {
         ScoredGroup marked = judged.marked();
         int[] places = judged.places();
-        double[] composed = places.length == 0 ? new double[0] : composed(Judged.zeroFilled(marked.at(places)));
+        if (places.length == 0) {
+            return marked;
+        }
+        ScoredGroup intact = Judged.zeroFilled(marked.at(places));
+        double[] composed = composed(intact);
+        List<Completion> completions = new ArrayList<>(marked.group().completions());
         for (int i = 0; i < places.length; i++) {
             marked.rewards()[places[i]] = composed[i];
+            completions.set(places[i], withTurnRewards(intact, i));
         }
-        return marked;
+        return new ScoredGroup(marked.group().with(completions), marked.channels(), marked.rewards());
+    }
+
+    private Completion withTurnRewards(ScoredGroup scored, int index) {
+        Completion completion = scored.group().completions().get(index);
+        if (!completion.extra().containsKey(Completion.EPISODE)) {
+            return completion;
+        }
+        int turns = completion.trace().turnEnds().length;
+        String about = ChannelWorker.about(scored.group());
+        double[] rewards = composer.ask(about, it -> it.turnRewards(scored.channels(), index, turns));
+        composer.check(
+                (rewards.length == 0 || rewards.length == turns)
+                        && DoubleStream.of(rewards).allMatch(Double::isFinite),
+                "turn rewards " + Arrays.toString(rewards),
+                "must be none, or a finite one for each of %d turns".formatted(turns),
+                about);
+        String joined = DoubleStream.of(rewards).mapToObj(Double::toString).collect(Collectors.joining(","));
+        return joined.isEmpty() ? completion : completion.with(Completion.TURN_REWARDS, joined);
     }
 
     private double[] composed(ScoredGroup judged) {

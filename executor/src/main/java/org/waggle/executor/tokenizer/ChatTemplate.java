@@ -43,6 +43,7 @@ public final class ChatTemplate {
     private final Map<String, String> sources;
     private final Map<String, Template> templates;
     private final ObjectNode defaults;
+    private final Map<String, Optional<CallSyntax>> callSyntax = new ConcurrentHashMap<>();
 
     private ChatTemplate(Map<String, String> sources, Map<String, Template> templates, ObjectNode defaults) {
         this.sources = sources;
@@ -87,6 +88,11 @@ public final class ChatTemplate {
                 .flatMap(source -> OPTIONAL.matcher(source).results())
                 .map(found -> found.group(1))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Returns how the template writes tool calls; see {@link CallSyntax#of}. */
+    Optional<CallSyntax> callSyntax() {
+        return callSyntax.computeIfAbsent(TOOLS, key -> CallSyntax.of(this::text));
     }
 
     /** The text of a chat today, as transformers writes it. */

@@ -111,7 +111,7 @@ public final class Prompts {
 
     private boolean asksForDay(ObjectNode chat) {
         AskedClock asked = new AskedClock(clock);
-        template().text(InlineTools.apply(toolFormat(), chat), asked);
+        template().text(InlineTools.apply(toolFormat(chat), chat), asked);
         return asked.isAsked();
     }
 
@@ -313,10 +313,28 @@ public final class Prompts {
         return encoder.isPresent() && (settings.isEmpty() || encoder.get().input() != EncoderInput.JOINED);
     }
 
-    private String render(ObjectNode chat) {
+    String render(ObjectNode chat) {
         return usesTranscript()
                 ? Transcript.ofChat(chat)
-                : template().text(InlineTools.apply(toolFormat(), chat), clock);
+                : template().text(InlineTools.apply(toolFormat(chat), chat), clock);
+    }
+
+    private ToolFormat toolFormat(ObjectNode chat) {
+        return chat.has(EpisodeFormat.PARSES_CALLS) && lacksToolFormat() ? ToolFormat.HERMES : toolFormat();
+    }
+
+    /** Returns whether neither the recipe nor the template has a tool format that can be parsed. */
+    boolean lacksToolFormat() {
+        return toolFormat() == ToolFormat.TEMPLATE && template().callSyntax().isEmpty();
+    }
+
+    /** Returns how the model writes tool calls in an episode. */
+    CallSyntax callSyntax() {
+        return switch (toolFormat()) {
+            case TEMPLATE -> template().callSyntax().orElse(CallSyntax.TAGGED);
+            case HERMES -> CallSyntax.TAGGED;
+            case LLAMA3_JSON -> CallSyntax.BARE;
+        };
     }
 
     private ToolFormat toolFormat() {
@@ -324,7 +342,7 @@ public final class Prompts {
     }
 
     /** A problem as its template reads it, up to where the model goes on. */
-    private ObjectNode chat(Problem problem) {
+    ObjectNode chat(Problem problem) {
         return chat(problem, JsonNodeFactory.instance.arrayNode());
     }
 

@@ -57,13 +57,16 @@ public final class Tokenizer implements AutoCloseable {
     private final OptionalInt endOfSequence;
     private final Set<Integer> ends;
     private final OptionalInt padding;
+    private final ControlTokens controlTokens;
 
     private Tokenizer(
             HuggingFaceTokenizer tokenizer,
             Optional<Surrounding> surrounding,
             OptionalInt endOfSequence,
             Set<Integer> ends,
-            OptionalInt padding) {
+            OptionalInt padding,
+            ControlTokens controlTokens) {
+        this.controlTokens = controlTokens;
         this.tokenizer = tokenizer;
         this.memory = CLEANER.register(this, tokenizer::close);
         this.surrounding = surrounding;
@@ -102,12 +105,15 @@ public final class Tokenizer implements AutoCloseable {
         Function<String, OptionalInt> special =
                 name -> ids.known(declared.named().getOrDefault(name, ""));
         OptionalInt end = special.apply("eos_token");
+        String complete =
+                missing.isEmpty() || !(rules instanceof ObjectNode object) ? text : with(missing, ids, object);
         return new Tokenizer(
-                load(missing.isEmpty() || !(rules instanceof ObjectNode object) ? text : with(missing, ids, object)),
+                load(complete),
                 Surrounding.of(Json.object(files, CONFIG_FILE), special),
                 end,
                 ends(end, Json.object(files, files.containsKey(GENERATION_FILE) ? GENERATION_FILE : MODEL_FILE)),
-                special.apply("pad_token"));
+                special.apply("pad_token"),
+                ControlTokens.of(rules.path(ADDED)));
     }
 
     /** Returns a tokenizer's files with EOS as the padding token if they name none, so that transformers can batch. */
@@ -227,6 +233,10 @@ public final class Tokenizer implements AutoCloseable {
     public int endOfSequence() {
         return endOfSequence.orElseThrow(
                 () -> RunException.input("Missing value: eos_token in %s, or its id in %s", CONFIG_FILE, RULES_FILE));
+    }
+
+    ControlTokens controlTokens() {
+        return controlTokens;
     }
 
     /** The tokens that end a sequence, in order. */

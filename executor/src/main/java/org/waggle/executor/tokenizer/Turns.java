@@ -82,7 +82,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
      * something else; behind that stands its end, as far as it is the one that it would have as the last.
      */
     private Turn rewritten(String whole, String before, String through, int message) {
-        Turns other = new Turns(tokenizer, template, with(message, unused(whole)));
+        Turns other = new Turns(tokenizer, template, with(message, String.valueOf(unused(whole))));
         String otherWhole = other.altered(chat.path(MESSAGES).size(), message);
         int begin = whole.startsWith(before)
                 ? before.length()
@@ -176,18 +176,18 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     /** A character that a text doesn't have. */
-    private static String unused(String text) {
+    static char unused(String text) {
         char unused = FIRST_PRIVATE;
         while (text.indexOf(unused) >= 0) {
             unused++;
         }
-        return String.valueOf(unused);
+        return unused;
     }
 
     private static RunException untold(int message) {
         return RunException.input(
-                "Cannot locate the assistant tokens in message %d of a conversation: the model's chat"
-                        + " template renders it differently when more messages follow (train on single-turn conversations)",
+                "Cannot locate the assistant tokens in message %d of a conversation: the model's chat template renders"
+                        + " it differently when more messages follow (train on single-turn conversations)",
                 message + 1);
     }
 

@@ -1,6 +1,6 @@
 package org.waggle.executor.rollout;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
@@ -9,15 +9,20 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Origin;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Sampler;
 import org.waggle.executor.Examples;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.sampler.PlainSampler;
 
 class SamplerCheckTest {
-    private static final List<RolloutRequest> WANTED = List.of(new RolloutRequest(new GroupId(1, 0, 0), 5, 2, 2, 1));
+    private static final GroupId GROUP = new GroupId(1, 0, 0);
+    private static final Sampler.Request WANTED =
+            new Sampler.Request(new Problem("p", "1+1=", "2", Map.of()), new int[1], 2, 2, new Seed(1), 1);
     private static final SamplerCheck CHECK =
             new SamplerCheck(new Guarded<>("sampler Tree", new PlainSampler(Examples.SAMPLING), 1), 6);
 
@@ -30,15 +35,15 @@ class SamplerCheckTest {
     }
 
     private static void assertRefused(String message, Completion... completions) {
-        assertThatThrownBy(() -> CHECK.checked(WANTED, List.of(List.of(completions))))
+        assertThatThrownBy(() -> CHECK.validate(GROUP, WANTED, List.of(completions)))
                 .isInstanceOf(RunException.class)
                 .hasMessage(message);
     }
 
     @Test
     void whatWasAskedForPasses() {
-        List<List<Completion>> completions = List.of(List.of(completion(2, 1, -1), completion(3, 6, -2)));
-        assertThat(CHECK.checked(WANTED, completions)).isEqualTo(completions);
+        List<Completion> completions = List.of(completion(2, 1, -1), completion(3, 6, -2));
+        assertThatCode(() -> CHECK.validate(GROUP, WANTED, completions)).doesNotThrowAnyException();
     }
 
     @Test

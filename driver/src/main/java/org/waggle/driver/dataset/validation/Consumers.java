@@ -64,12 +64,13 @@ public record Consumers(
                         recipe.nodes().values().stream().map(NodeRecipe::rewards))
                 .flatMap(all -> all)
                 .toList();
+        boolean takesRows = recipe.environment().takesSourceColumns();
         Consumers all = new Consumers(
                 phases,
                 train,
                 heldOut,
-                everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
-                everywhere.stream().anyMatch(TrlReward::isIn));
+                takesRows || everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
+                takesRows || everywhere.stream().anyMatch(TrlReward::isIn));
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }

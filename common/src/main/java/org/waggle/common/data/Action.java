@@ -1,0 +1,30 @@
+package org.waggle.common.data;
+
+import java.util.List;
+
+/**
+ * One assistant turn of an episode.
+ *
+ * @param text the turn without its well-formed tool calls; malformed ones stay in it
+ * @param calls in the order written; always empty in an episode without tools
+ */
+public record Action(String text, List<ToolCall> calls) {
+    /** Closes the reasoning at the start of a turn. */
+    public static final String END_OF_REASONING = "</think>";
+
+    /** Copies the list. */
+    public Action {
+        calls = List.copyOf(calls);
+    }
+
+    /** A turn without tool calls. */
+    public Action(String text) {
+        this(text, List.of());
+    }
+
+    /** Returns the text after the model's reasoning, without surrounding whitespace. */
+    public String answer() {
+        int end = text.lastIndexOf(END_OF_REASONING);
+        return text.substring(end < 0 ? 0 : end + END_OF_REASONING.length()).strip();
+    }
+}

@@ -1,0 +1,34 @@
+package org.waggle.common.recipe;
+
+import java.io.Serializable;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+
+/** The limits of an episode, besides the sampler's {@code max-tokens}. */
+@Doc("Limits of multi-turn episodes. The sampler's max-tokens bounds all turns and observations together.")
+public record EpisodeRecipe(
+        @Default("10") @Doc("Maximum number of assistant turns, >= 1.")
+        int maxTurns,
+
+        @Default("0") @Doc("Maximum number of tokens sampled in one turn; 0 leaves only max-tokens.")
+        int maxTurnTokens,
+
+        @Default("256") @Doc("Observations are cut to this many tokens and marked as truncated, >= 1.")
+        int maxObservationTokens,
+
+        @Default("2048")
+        @Doc("Maximum prompt length with tool schemas and the first observation, >= 1. A longer one fails its episode.")
+        int maxPromptTokens)
+        implements Serializable {
+    /** The defaults. */
+    public static final EpisodeRecipe DEFAULT = new EpisodeRecipe(10, 0, 256, 2048);
+
+    /** Validates the ranges. */
+    public EpisodeRecipe {
+        Check.that(maxTurns >= 1, "max-turns", maxTurns, "must be >= 1");
+        Check.that(maxTurnTokens >= 0, "max-turn-tokens", maxTurnTokens, "must be >= 0");
+        Check.that(maxObservationTokens >= 1, "max-observation-tokens", maxObservationTokens, "must be >= 1");
+        Check.that(maxPromptTokens >= 1, "max-prompt-tokens", maxPromptTokens, "must be >= 1");
+    }
+}

@@ -1,0 +1,63 @@
+package org.waggle.common.recipe;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the keys of a recipe that contradict each other. */
+record RecipeContradictions(Recipe recipe) {
+    /** Returns one sentence for each. */
+    List<String> found() {
+        List<String> found = new ArrayList<>();
+        List<String> names = recipe.phases().stream().map(PhaseRecipe::name).toList();
+        if (names.stream().distinct().count() < names.size()) {
+            found.add("Invalid phases: %s (names must be unique)".formatted(names));
+        }
+        if (recipe.task() instanceof RecipeTask) {
+            found.add("Invalid task: recipe (only valid as the task of a phase)");
+        }
+        recipe.phases().forEach(phase -> found.addAll(of(phase)));
+        recipe.models().forEach((key, model) -> {
+            if (model instanceof ModelRecipe.Copy copy) {
+                found.addAll(copy.contradictions(key, recipe));
+            }
+        });
+        found.addAll(new NodeContradictions(recipe).found());
+        found.addAll(recipe.rollouts().contradictions(recipe));
+        found.addAll(recipe.exchange().contradictions(recipe));
+        found.addAll(ofEvaluation());
+        found.addAll(recipe.scheduled().contradictions(recipe));
+        if (recipe.hasEnvironment() && !(recipe.exchange() instanceof ExchangeRecipe.None)) {
+            found.add("Invalid exchange: the recipe has an environment (must be none: receivers would train on"
+                    + " observations as if the policy had written them)");
+        }
+        return found;
+    }
+
+    private List<String> of(PhaseRecipe phase) {
+        List<String> found = new ArrayList<>(phase.contradictions(recipe.of(phase)));
+        boolean sharesRollouts = !(recipe.nodes().isEmpty() && recipe.exchange() instanceof ExchangeRecipe.None);
+        String shared = "Invalid phases.%s.%s: (must be the recipe's where nodes share their rollouts)";
+        if (sharesRollouts && phase.hasOwnTask()) {
+            found.add(shared.formatted(phase.name(), "task"));
+        }
+        if (sharesRollouts && !phase.rewards().isEmpty()) {
+            found.add(shared.formatted(phase.name(), "rewards"));
+        }
+        return found;
+    }
+
+    private List<String> ofEvaluation() {
+        List<String> found = new ArrayList<>();
+        recipe.evaluators().forEach((key, evaluator) -> {
+            String objection = evaluator.objection(recipe.rewards().keySet());
+            if (!objection.isEmpty()) {
+                found.add("Invalid evaluators.%s: %s".formatted(key, objection));
+            }
+        });
+        String best = recipe.checkpoints().best();
+        if (!best.isEmpty() && !recipe.measured().contains(best)) {
+            found.add("Invalid checkpoints.best: %s (must be empty or one of %s)".formatted(best, recipe.measured()));
+        }
+        return found;
+    }
+}

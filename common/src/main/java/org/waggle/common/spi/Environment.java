@@ -1,0 +1,54 @@
+package org.waggle.common.spi;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+
+/**
+ * What the policy interacts with over several turns. An exception or a timeout in it or its episodes fails that
+ * episode, which then follows the phase's {@code failed-rewards}.
+ */
+public interface Environment extends Component {
+    /**
+     * Starts an episode. Called from many threads at once; it may block until a shared resource is free.
+     *
+     * @param group the same for all episodes of a group, which should start alike; later randomness comes from
+     *     {@code group.at(sample)}
+     * @param sample index within the group
+     */
+    Episode open(Problem problem, Seed group, int sample);
+
+    /** Returns false if it enforces its own time limits, instead of {@code engine.component-timeout-seconds}. */
+    default boolean hasTimeLimit() {
+        return true;
+    }
+
+    /** Returns true if it may read any column of a dataset, so that rows keep them all, with their types. */
+    default boolean takesSourceColumns() {
+        return false;
+    }
+
+    /**
+     * Returns further entries for each completion's {@code extra}, [completions]. Called once per group and sampling
+     * round, in the JVM that ran the episodes.
+     *
+     * @param group the completions of the episodes that did not fail, at least one
+     * @param episodes theirs, finished and closed
+     */
+    default List<Map<String, String>> annotate(Group group, List<Episode> episodes) {
+        return Collections.nCopies(group.size(), Map.of());
+    }
+
+    /** Single-turn training. */
+    @Doc("No environment: a completion is a single turn.")
+    record None() implements Environment {
+        @Override
+        public Episode open(Problem problem, Seed group, int sample) {
+            throw new IllegalStateException("Cannot open an episode: the recipe has no environment");
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package org.waggle.executor.episode;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Observation;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.common.spi.Episode;
+
+/** Chooses the actions of one episode: the policy, the environment's expert, or a script. */
+public interface Agent {
+    /** Receives the episode and its opening, before the first turn. */
+    void start(Episode episode, Chat opening);
+
+    /**
+     * Returns the next action, or nothing to end the episode.
+     *
+     * @param observations the results of the previous action; empty before the first
+     */
+    Optional<Action> act(List<Observation> observations);
+
+    /** Returns why {@link #act} returned nothing. */
+    default Trajectory.End limit() {
+        return Trajectory.End.NO_ACTION;
+    }
+
+    /** Returns an observation as this agent will see it. */
+    default Observation truncated(Observation observation) {
+        return observation;
+    }
+}

@@ -1,0 +1,80 @@
+package org.waggle.executor.episode;
+
+import java.nio.IntBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Generator;
+import org.waggle.executor.guard.Background;
+import org.waggle.executor.tokenizer.Prompts;
+
+/**
+ * Episodes that share a generator. Each runs on a thread of its own, so one can wait for a tool while others decode.
+ */
+final class EpisodeBatch {
+    /** An environment may serve fewer episodes at once than there are slots, so the first ones cannot wait for all. */
+    private static final int GATHER_MILLIS = 500;
+
+    private final Generator generator;
+    private final Prompts prompts;
+    private final int maxPromptTokens;
+    private final Map<IntBuffer, int[]> sharedPrompts = new ConcurrentHashMap<>();
+    private final AtomicInteger expected = new AtomicInteger();
+    private final CompletableFuture<Boolean> gathered = new CompletableFuture<>();
+
+    EpisodeBatch(Generator generator, Prompts prompts, int maxPromptTokens) {
+        this.generator = generator;
+        this.prompts = prompts;
+        this.maxPromptTokens = maxPromptTokens;
+    }
+
+    Prompts prompts() {
+        return prompts;
+    }
+
+    /** Opens a sequence; equal prompts can share their prefill. */
+    Generator.Sequence open(int[] prompt) {
+        if (prompt.length > maxPromptTokens) {
+            throw RunException.input(
+                    "Invalid prompt of an episode: %d tokens (must be at most %d: episodes.max-prompt-tokens, or the"
+                            + " context length minus max-tokens)",
+                    prompt.length, maxPromptTokens);
+        }
+        return generator.open(sharedPrompts.computeIfAbsent(IntBuffer.wrap(prompt), IntBuffer::array));
+    }
+
+    /** Records that an episode has requested a turn, or ended without one. */
+    void arrived() {
+        if (expected.decrementAndGet() == 0) {
+            gathered.complete(true);
+        }
+    }
+
+    /** Runs episodes, at most {@code concurrency} at a time, while this thread generates. Returns them in order. */
+    <R> List<R> run(List<Supplier<R>> episodes, int concurrency) {
+        expected.set(Math.min(concurrency, episodes.size()));
+        // The generator stops when all sequences are closed, which may happen before the last episode opens its own.
+        Generator.Sequence keepAlive = generator.open(new int[] {0});
+        ExecutorService pool = Background.pool("waggle-episode", concurrency);
+        try {
+            List<CompletableFuture<R>> running = episodes.stream()
+                    .map(episode -> CompletableFuture.supplyAsync(episode, pool))
+                    .toList();
+            CompletableFuture<Void> all = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((done, failure) -> keepAlive.close());
+            // Prompts that arrive together are prefilled once per group.
+            Background.await(gathered.completeOnTimeout(false, GATHER_MILLIS, TimeUnit.MILLISECONDS));
+            generator.run();
+            Background.await(all);
+            return running.stream().map(CompletableFuture::join).toList();
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package org.waggle.executor.episode;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Observation;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Episode;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * A task for SFT whose prompts are the openings of an environment, so that SFT and RL see the same tools and
+ * observations. The completion is the expert's episode if there is an expert, and otherwise the task's own.
+ */
+public record ExpertTask(Task task, Guarded<Environment> environment, int maxTurns) implements Task {
+    private static final String LAST_TURN = "expert-last-turn";
+
+    @Override
+    public long size(Split split) {
+        return task.size(split);
+    }
+
+    @Override
+    public Problem problem(Seed seed, Split split, long index) {
+        Problem problem = task.problem(seed, split, index);
+        Trajectory played = new EpisodeLoop(environment, maxTurns, new Expert())
+                .run(problem, seed.at("expert").at(index), 0);
+        if (played.end() == Trajectory.End.FAILED) {
+            throw RunException.input("%s", played.failure());
+        }
+        Map<String, String> extra = new TreeMap<>(problem.extra());
+        if (!played.turns().isEmpty()) {
+            extra.put(ReservedExtra.REPLY, played.messages().toString());
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.COMPLETION_ONLY);
+            extra.put(
+                    LAST_TURN,
+                    played.turns().get(played.turns().size() - 1).action().text());
+        }
+        Chat opening = EpisodeFormat.asOpening(new Chat(played.opening().toString()));
+        return new Problem(problem.id(), problem.prompt(), opening, problem.answer(), extra);
+    }
+
+    @Override
+    public String demonstration(Problem problem, Seed seed) {
+        String last = problem.extra().get(LAST_TURN);
+        return last == null ? task.demonstration(problem, seed) : last;
+    }
+
+    private static final class Expert implements Agent {
+        private @Nullable Episode episode;
+
+        @Override
+        public void start(Episode started, Chat opening) {
+            episode = started;
+        }
+
+        @Override
+        public Optional<Action> act(List<Observation> observations) {
+            return Objects.requireNonNull(episode).expertAction();
+        }
+    }
+}

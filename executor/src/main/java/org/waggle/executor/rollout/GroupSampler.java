@@ -1,0 +1,24 @@
+package org.waggle.executor.rollout;
+
+import java.io.Serializable;
+import java.util.List;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.spi.Sampler;
+import org.waggle.executor.policy.ModelSpec;
+
+/** Fills groups with completions: single turns, or episodes in an environment. */
+public interface GroupSampler extends Serializable {
+    /** Returns how tokens are drawn. */
+    SamplingSettings settings();
+
+    /** Returns an upper bound on the length of the prompts that it samples from, in tokens. */
+    int longestPrompt(ModelSpec model, List<Sampler.Request> requests);
+
+    /**
+     * Returns the groups with their completions.
+     *
+     * @param groups one for each of the rollout's requests, still empty
+     */
+    List<Group> sample(ModelSpec model, CollectedRollout rollout, List<Group> groups);
+}
