@@ -4,6 +4,7 @@ import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Plugin;
@@ -20,6 +21,7 @@ public final class TestPlugin implements Plugin {
                 .add(Reward.class, "broken", Broken.class)
                 .add(Objective.class, "watched", Watched.class)
                 .add(Objective.class, "recording", RecordingObjective.class)
+                .add(Environment.class, "counter", Counter.class)
                 .add(Reward.class, "alternating", Alternating.class)
                 .add(Allocator.class, "broken", BrokenParts.BrokenAllocator.class)
                 .add(Composer.class, "broken", BrokenParts.BrokenComposer.class)
