@@ -11,7 +11,7 @@ from torch import Tensor
 
 from adapters import add_adapter, by_matrix, replace_whole, values_gradient
 from attention import unpack
-from decoding import next_tokens, prefill_prompts, weights_for_decoding
+from decoding import append_tokens, next_tokens, prefill_prompts, weights_for_decoding
 from fixed_cache import like_cache
 from head import gradient_norms, lm_head
 from layers import linear
@@ -22,6 +22,7 @@ from recording import begin_recording, end_recording, forget, replay
 from sampling import Sampling, filter_scores, sample
 from scoring import scored
 from slots import copy_slots, empty_slots
+from spans import unpack_spans
 from training import all_weights, backward, forward, frozen
 from weights import cut, dtype
 
@@ -187,7 +188,7 @@ def update(
     update_shard(weights, first, second, gradient, decaying, settings)
 
 
-# ---- generation: DecodingWeights, ComputedPrompts, SlotCache, CachedDecoding
+# ---- generation: DecodingWeights, ComputedPrompts, AppendPass, SlotCache, CachedDecoding
 
 
 def decoding_weights(weights: List[Tensor], numbers: Tensor, reorder: bool) -> List[Tensor]:
@@ -234,6 +235,19 @@ def prefill(
     """The prompts' cache [2 layers, B, K, T, D] and last hidden states [B, H]."""
     cache, last = prefill_prompts(ids, lengths, decoder(weights, frequencies, numbers, eps))
     return [cache, last]
+
+
+def append(
+    cache: List[Tensor],  # a session's; must have room for the tokens
+    tokens: Tensor,  # [2, T]: ids and positions, packed
+    spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
+    weights: List[Tensor],
+    frequencies: Tensor,
+    numbers: Tensor,
+    eps: float,
+) -> None:
+    """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
+    append_tokens(tokens, unpack_spans(spans), cache[0], cache[1], decoder(weights, frequencies, numbers, eps))
 
 
 def empty_cache(prompts: List[Tensor], slots: int, tokens: int, fixed: bool) -> List[Tensor]:

@@ -1,8 +1,9 @@
 """Attention and recurrent state on the decoding cache of the general path.
 
-An architecture sees packed tokens [T, ...]: those of B prompts in a prefill, or one for each of B slots in a step. Every
-call of attend_cached() or slot_state() owns one cache entry. A prefill creates the entries, and a step visits them in the
-same order, so an architecture declares no cache layout. slots.py describes the entries' shapes.
+An architecture sees packed tokens [T, ...]: those of B prompts in a prefill, those of some spans in an append (spans.py),
+or one for each of B slots in a step. Every call of attend_cached() or slot_state() owns one cache entry. A prefill creates
+the entries, and the other calls visit them in the same order, so an architecture declares no cache layout. slots.py
+describes the entries' shapes.
 """
 
 from typing import Dict, List, NamedTuple
@@ -11,30 +12,39 @@ import torch
 from torch import Tensor
 
 from attention import Attention, cache_attention, cache_mask, prompt_attention
+from spans import Span, attend_spans
 
 
 class Cache(NamedTuple):
-    """The cache during one call. L is the padded prompt length in a prefill, and 1 in a step."""
+    """The cache during one call. L is the padded prompt length in a prefill, and 1 in a step. An append has one row."""
 
     prefill: bool
     valid: Tensor  # [B, L]: False for padding, and for slots that do not advance
-    entries: List[Tensor]  # a prefill appends to it, a step pops from its front
+    entries: List[Tensor]  # a prefill adds to it, the other calls pop from its front
     to_rows: Tensor  # [B L]: the token at each index of the padded rows; prefill only
     from_rows: Tensor  # [T]: the index of each token in the padded rows; prefill only
     positions: Tensor  # [B]: where a step writes
     length: int  # keys that attention reads
     masks: Dict[int, Tensor]  # by window, shared by the layers
+    spans: List[Span]  # empty except in an append
 
 
 def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor) -> Cache:
     entries: List[Tensor] = []
     masks: Dict[int, Tensor] = {}
-    return Cache(True, valid, entries, to_rows, from_rows, to_rows[:0], valid.size(1), masks)
+    spans: List[Span] = []
+    return Cache(True, valid, entries, to_rows, from_rows, to_rows[:0], valid.size(1), masks, spans)
+
+
+def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor) -> Cache:
+    masks: Dict[int, Tensor] = {}
+    return Cache(False, positions.unsqueeze(0) >= 0, entries, positions[:0], positions[:0], positions[:0], 0, masks, spans)
 
 
 def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int) -> Cache:
     masks: Dict[int, Tensor] = {}
-    return Cache(False, advancing.unsqueeze(1), entries, positions[:0], positions[:0], positions, length, masks)
+    spans: List[Span] = []
+    return Cache(False, advancing.unsqueeze(1), entries, positions[:0], positions[:0], positions, length, masks, spans)
 
 
 def as_rows(x: Tensor, cache: Cache) -> Tensor:
@@ -51,8 +61,11 @@ def as_tokens(x: Tensor, cache: Cache) -> Tensor:
 def slot_state(cache: Cache, shape: List[int], like: Tensor) -> Tensor:
     """Returns recurrent state [B] + shape, in the dtype of like: zeros in a prefill, the slots' state in a step.
 
-    The caller updates it in place, and must leave it unchanged where cache.valid is False.
+    The caller updates it in place, and must leave it unchanged where cache.valid is False. In an append it has all S slots,
+    of which only the spans' may change.
     """
+    if len(cache.spans) > 0:
+        return cache.entries.pop(0).view([-1] + shape)
     rows = cache.valid.size(0)
     if not cache.prefill:
         return cache.entries.pop(0)[:rows].view([rows] + shape)
@@ -67,6 +80,8 @@ def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention)
         q, k, v = [as_rows(x, cache).transpose(1, 2) for x in [q, k, v]]
         cache.entries.append(torch.stack([k, v]))
         return as_tokens(prompt_attention(q, k, v, how), cache)
+    if len(cache.spans) > 0:
+        return attend_spans(q, k, v, cache.entries.pop(0), cache.spans, how)
     B, K, D = k.size()
     keys, values = cache.entries.pop(0)[:, :B].unbind(0)
     index = cache.positions.view(B, 1, 1, 1).expand(B, K, 1, D)

@@ -6,12 +6,28 @@ import torch
 from torch import Tensor
 
 from attention import cache_attention, cache_masks, layer_attention, prompt_attention
-from fixed_cache import decode_into
+from fixed_cache import decode_into, layer_cache
 from head import lm_head
 from layers import feed_forward, head_norms, linear, rms_norm, rotary_angles, rotate, scaled
-from model import Decoder, norm_index, unpack_numbers, value_head_index
+from model import Config, Decoder, Layer, norm_index, unpack_numbers, value_head_index
 from onednn import reordered
 from sampling import Sampling, sample_next
+from spans import Span, attend_spans, store_last
+
+
+def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: Tensor) -> Tuple[Tensor, Tensor, Tensor]:
+    """The stream x [..., H] -> queries [..., Q, D], keys and values [..., K, D] of layer i."""
+    qkv = torch.unflatten(linear(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
+    qk, v = qkv.split([config.heads + config.kv_heads, config.kv_heads], -2)
+    qk = head_norms(qk, w, config)
+    q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).split([config.heads, config.kv_heads], -2)
+    return q, k, v
+
+
+def layer_output(x: Tensor, attended: Tensor, w: Layer, config: Config) -> Tensor:
+    """The stream [..., H] after a layer, given the stream x before it and its attention [..., Q D]."""
+    x = x.add(linear(attended, w.output, w.output_bias), alpha=config.residual_scale)
+    return x.add(feed_forward(rms_norm(x, w.post_norm, config.eps), w), alpha=config.residual_scale)
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tensor, Tensor]:
@@ -20,24 +36,30 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, model: Decoder) -> Tuple[Tenso
     """
     config = model.config
     B, T = ids.size(0), ids.size(1)
-    heads, kv_heads = config.heads, config.kv_heads
-    device = model.embeddings.device
+    kv_heads, device = config.kv_heads, model.embeddings.device
     cache = torch.empty([2 * len(model.layers), B, kv_heads, T, config.head_size], dtype=model.embeddings.dtype, device=device)
     x = scaled(torch.embedding(model.embeddings, ids.to(device=device, non_blocking=True)).float(), config.embedding_scale)
     cos, sin = rotary_angles(torch.arange(T, device=device), model.frequencies, config.rotary_scale)
     for i, w in enumerate(model.layers):
-        qkv = linear(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias)
-        qk, v = qkv.view(B, T, heads + 2 * kv_heads, config.head_size).split([heads + kv_heads, kv_heads], 2)
-        qk = head_norms(qk, w, config)
-        q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).transpose(1, 2).split([heads, kv_heads], 1)
-        v = v.transpose(1, 2)
+        q, k, v = layer_heads(x, w, config, i, cos, sin)
+        q, k, v = q.transpose(1, 2), k.transpose(1, 2), v.transpose(1, 2)
         cache[2 * i].copy_(k)
         cache[2 * i + 1].copy_(v)
-        attended = prompt_attention(q, k, v, layer_attention(config, i))
-        x = x.add(linear(attended, w.output, w.output_bias), alpha=config.residual_scale)
-        x = x.add(feed_forward(rms_norm(x, w.post_norm, config.eps), w), alpha=config.residual_scale)
+        x = layer_output(x, prompt_attention(q, k, v, layer_attention(config, i)), w, config)
     last = torch.arange(B, device=device) * T + lengths.to(device=device, non_blocking=True) - 1
     return cache, rms_norm(x, model.norm, config.eps).flatten(0, 1).index_select(0, last)
+
+
+def append_tokens(tokens: Tensor, spans: List[Span], cache: Tensor, last: Tensor, model: Decoder) -> None:
+    """Feeds packed tokens to the slots of a cache of either layout: see append() of api.py."""
+    config = model.config
+    ids, positions = tokens.to(device=cache.device, non_blocking=True).unbind(0)
+    x = scaled(torch.embedding(model.embeddings, ids).float(), config.embedding_scale)
+    cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
+    for i, w in enumerate(model.layers):
+        q, k, v = layer_heads(x, w, config, i, cos, sin)
+        x = layer_output(x, attend_spans(q, k, v, layer_cache(cache, i), spans, layer_attention(config, i)), w, config)
+    store_last(last, rms_norm(x, model.norm, config.eps), spans)
 
 
 def decode_tokens(ids: Tensor, positions: Tensor, cache: Tensor, used: int, model: Decoder) -> Tensor:
@@ -55,17 +77,13 @@ def decode_tokens(ids: Tensor, positions: Tensor, cache: Tensor, used: int, mode
     places = (heads * cache.size(3) + positions.unsqueeze(1)).flatten()
     masks = cache_masks(positions, used, config.windows, cache)
     for i, w in enumerate(model.layers):
-        qkv = linear(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias).view(R, config.heads + 2 * K, D)
-        qk = head_norms(qkv[:, : config.heads + K], w, config)
-        if config.rotates[i]:
-            qk = rotate(qk, cos, sin)
+        q, k, v = layer_heads(x, w, config, i, cos, sin)
         keys, values = cache[2 * i], cache[2 * i + 1]
-        keys.view(-1, D).index_copy_(0, places, qk[:, config.heads :].reshape(-1, D))
-        values.view(-1, D).index_copy_(0, places, qkv[:, config.heads + K :].reshape(-1, D))
+        keys.view(-1, D).index_copy_(0, places, k.reshape(-1, D))
+        values.view(-1, D).index_copy_(0, places, v.reshape(-1, D))
         how = layer_attention(config, i)
-        attended = cache_attention(qk[:, : config.heads], keys[:R, :, :used], values[:R, :, :used], masks[how.window], how)
-        x = x.add(linear(attended, w.output, w.output_bias), alpha=config.residual_scale)
-        x = x.add(feed_forward(rms_norm(x, w.post_norm, config.eps), w), alpha=config.residual_scale)
+        attended = cache_attention(q, keys[:R, :, :used], values[:R, :, :used], masks[how.window], how)
+        x = layer_output(x, attended, w, config)
     return rms_norm(x, model.norm, config.eps)
 
 

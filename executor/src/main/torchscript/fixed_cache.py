@@ -95,6 +95,11 @@ def heads_first(cache: Tensor) -> Tensor:
     return cache if cache.dim() == 5 else cache.flatten(3, 4).transpose(2, 3)
 
 
+def layer_cache(cache: Tensor, layer: int) -> Tensor:
+    """A layer's keys and values in a cache of either kind, as a view [2, S, K, M, D]."""
+    return cache[2 * layer : 2 * layer + 2] if cache.dim() == 5 else cache[layer].permute(2, 0, 3, 1, 4)
+
+
 def like_cache(prompts: Tensor, cache: Tensor) -> Tensor:
     """Prompts [2 layers, B, K, T, D] in the order of heads_first(cache)."""
     if cache.dim() < 6:

@@ -11,11 +11,12 @@ from torch import Tensor
 from attention import unpack
 from batch import packed_batch
 from head import gradient_norms
-from network_decoding import next_tokens, prefill_prompts, token_matrices
+from network_decoding import append_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward
 from onednn import reordered
 from sampling import Sampling
 from scoring import scored
+from spans import unpack_spans
 from stages import infer, stages_backward, stages_forward
 from tape import Trained, network
 
@@ -124,6 +125,18 @@ def prefill(
 ) -> List[Tensor]:
     """Returns the prompts' cache; see slots.py."""
     return prefill_prompts(ids, lengths, network(weights, settings), frequencies)
+
+
+def append(
+    cache: List[Tensor],
+    tokens: Tensor,
+    spans: Tensor,
+    weights: Dict[str, Tensor],
+    settings: Dict[str, Tensor],
+    frequencies: Tensor,
+) -> None:
+    """Adds tokens to slots, and replaces their last hidden states."""
+    append_tokens(tokens, unpack_spans(spans), cache, network(weights, settings), frequencies)
 
 
 def step(

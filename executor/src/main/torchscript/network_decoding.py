@@ -1,4 +1,4 @@
-"""Prefill and decoding steps of any architecture: its forward pass, on the cache of cached.py."""
+"""Prefill, appends and decoding steps of any architecture: its forward pass, on the cache of cached.py."""
 
 from typing import List
 
@@ -6,9 +6,10 @@ import torch
 from torch import Tensor
 
 from batch import cached_batch
-from cached import prefill_cache, step_cache
+from cached import append_cache, prefill_cache, step_cache
 from network_heads import lm_head
 from sampling import Sampling, sample_next
+from spans import Span, store_last
 from stages import infer
 from tape import Net, Use, with_tape
 
@@ -31,6 +32,13 @@ def prefill_prompts(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor)
     hidden = infer(net, cached_batch(net, frequencies, ids.flatten().index_select(0, from_rows), from_rows % L, cache))
     cache.entries.append(hidden.index_select(0, to_rows[L - 1 :: L]).to(net.dtype))
     return cache.entries
+
+
+def append_tokens(tokens: Tensor, spans: List[Span], entries: List[Tensor], net: Net, frequencies: Tensor) -> None:
+    """Feeds packed tokens to slots, as append() of api.py does."""
+    ids, positions = tokens.to(device=frequencies.device, non_blocking=True).unbind(0)
+    hidden = infer(net, cached_batch(net, frequencies, ids, positions, append_cache(entries[:-1], spans, positions)))
+    store_last(entries[-1], hidden, spans)
 
 
 def next_tokens(feed: Tensor, entries: List[Tensor], used: int, net: Net, frequencies: Tensor, how: Sampling) -> Tensor:

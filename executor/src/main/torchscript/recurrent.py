@@ -11,7 +11,7 @@ from torch import Tensor
 
 from attention import PackedBatch, pick
 from batch import Batch, packed_rows
-from cached import as_rows, as_tokens, slot_state
+from cached import Cache, as_rows, as_tokens, slot_state
 from delta import DeltaInputs, delta_scan, delta_step, whole_chunks
 from layers import repeat_heads
 
@@ -25,6 +25,8 @@ def causal_conv(x: Tensor, kernel: Tensor, batch: Batch) -> Tensor:
     cache = batch.cache
     if cache is not None:
         state = slot_state(cache, shape, x)
+        if len(cache.spans) > 0:
+            return convolve_spans(x, taps, cache, state)
         out, final = convolve(as_rows(x, cache), taps, cache.valid, state)
         state.copy_(final)
         return as_tokens(out, cache)
@@ -46,6 +48,8 @@ def delta_rule(q: Tensor, k: Tensor, v: Tensor, g: Tensor, beta: Tensor, batch: 
     cache = batch.cache
     if cache is not None:
         state = slot_state(cache, shape, v)
+        if len(cache.spans) > 0:
+            return delta_spans(inputs, cache, state)
         x = delta_inputs([as_rows(part, cache) for part in inputs], cache.valid)
         if not cache.prefill:
             return delta_step(x, state).squeeze(2)
@@ -60,6 +64,29 @@ def delta_rule(q: Tensor, k: Tensor, v: Tensor, g: Tensor, beta: Tensor, batch: 
         out, _ = delta_scan(delta_inputs([part[1] for part in rows], valid[1]), inherited(final, packed))
         outputs.append(out.transpose(1, 2))
     return packed_tokens(outputs, packed).view(v.size())
+
+
+def convolve_spans(x: Tensor, taps: Tensor, cache: Cache, states: Tensor) -> Tensor:
+    """causal_conv() in an append: each span continues from its slot's row of states [S, W - 1, C], and updates it."""
+    out = x.new_zeros(x.size())
+    for span in cache.spans:
+        state = states[span.row : span.row + 1]
+        own, final = convolve(x[span.start : span.end].unsqueeze(0), taps, cache.valid[:, span.start : span.end], state)
+        state.copy_(final)
+        out[span.start : span.end].copy_(own[0])
+    return out
+
+
+def delta_spans(inputs: List[Tensor], cache: Cache, states: Tensor) -> Tensor:
+    """delta_rule() in an append: each span continues from its slot's row of states [S, N, Dk, Dv], and updates it."""
+    out = inputs[2].new_zeros(inputs[2].size())
+    for span in cache.spans:
+        state = states[span.row : span.row + 1]
+        x = delta_inputs([part[span.start : span.end].unsqueeze(0) for part in inputs], cache.valid[:, span.start : span.end])
+        own, final = delta_scan(whole_chunks(x), state)
+        state.copy_(final)
+        out[span.start : span.end].copy_(own[0, :, : x.q.size(2)].transpose(0, 1))
+    return out
 
 
 def convolve(x: Tensor, taps: Tensor, valid: Tensor, before: Tensor) -> Tuple[Tensor, Tensor]:

@@ -40,6 +40,20 @@ public interface DecodingSession extends AutoCloseable {
     void seat(Prefix prefix, int[] rows, int[] slots);
 
     /**
+     * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only they and a slot's
+     * last drawn token are computed; the cache before them is kept. The count of {@code min-tokens} restarts. What a
+     * slot draws next does not depend on the other slots of the call.
+     *
+     * @param slots distinct slots
+     * @param tokens for each slot; may be empty, and must leave room for one more token
+     * @throws UnsupportedOperationException unless overridden, as in all of Waggle's sessions
+     */
+    default void append(int[] slots, int[][] tokens) {
+        throw new UnsupportedOperationException(
+                "Cannot append tokens: " + getClass().getName() + " has no append");
+    }
+
+    /**
      * Draws the next token of each live slot and appends it to the slot.
      *
      * @param slots the live slots

@@ -40,7 +40,7 @@ public interface Generator {
     }
 
     /**
-     * Opens a sequence. Consecutive sequences that are given the same array can share its prefill.
+     * Opens a sequence. Sequences that are given the same array, and start together, share its prefill.
      *
      * @param prompt at least one token; must not be modified afterwards
      */

@@ -4,7 +4,10 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.nio.FloatBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
@@ -104,6 +107,45 @@ final class CachedDecoding implements DecodingSession {
             table.seat(slots[i], prompts.length(rows[i]));
         }
         prompts.seat(cache, rows, places);
+    }
+
+    @Override
+    public void append(int[] slots, int[][] tokens) {
+        requireAppendable(slots, tokens);
+        List<AppendPass.Span> spans = new ArrayList<>();
+        for (int i = 0; i < slots.length; i++) {
+            if (tokens[i].length > 0) {
+                spans.add(withPending(slots[i], tokens[i]));
+            }
+            table.extend(slots[i], tokens[i].length);
+        }
+        cache.reserve(table.longest());
+        AppendPass.of(spans).forEach(pass -> pass.run(policy, weights, cache));
+    }
+
+    private AppendPass.Span withPending(int slot, int[] tokens) {
+        int[] pending = table.pending(slot) == SlotTable.NOTHING_TO_FEED ? new int[0] : new int[] {table.pending(slot)};
+        int[] fed =
+                IntStream.concat(Arrays.stream(pending), Arrays.stream(tokens)).toArray();
+        return new AppendPass.Span(table.row(slot), table.length(slot) - pending.length, fed);
+    }
+
+    private void requireAppendable(int[] slots, int[][] tokens) {
+        if (tokens.length != slots.length || Arrays.stream(slots).distinct().count() != slots.length) {
+            throw new IllegalArgumentException("Invalid slots: %s (must be distinct, one for each of %d token arrays)"
+                    .formatted(Arrays.toString(slots), tokens.length));
+        }
+        for (int i = 0; i < slots.length; i++) {
+            if (slots[i] < 0 || slots[i] >= this.slots || table.length(slots[i]) < 1) {
+                throw new IllegalStateException("Invalid slot: " + slots[i] + " (must be occupied)");
+            }
+            if (table.length(slots[i]) + tokens[i].length >= maxLength) {
+                throw RunException.input(
+                        "Invalid append: %d tokens after %d (must leave room for a completion in %d)",
+                        tokens[i].length, table.length(slots[i]), maxLength);
+            }
+            policy.requireKnown(Arrays.stream(tokens[i]).asLongStream());
+        }
     }
 
     /**

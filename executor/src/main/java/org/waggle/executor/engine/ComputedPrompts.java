@@ -15,7 +15,8 @@ import org.waggle.common.spi.DecodingSession;
  * the KV cache, so the first seating computes and releases them a part at a time. Later seatings keep them.
  */
 final class ComputedPrompts implements DecodingSession.Prefix {
-    private static final int CHUNK_TOKENS = 2048;
+    /** Tokens that a forward pass aims for, here and in an {@link AppendPass}. */
+    static final int CHUNK_TOKENS = 2048;
 
     private final TorchPolicy policy;
     private final IValue weights;

@@ -29,6 +29,14 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
     List<PtNDArray> prefill(IValue weights, PtNDArray ids, PtNDArray lengths, PtNDManager owner);
 
     /**
+     * Feeds tokens to rows of a cache that has room for them.
+     *
+     * @param tokens [2, T]: ids and positions
+     * @param spans [n, 4]; see spans.py
+     */
+    void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans);
+
+    /**
      * Returns a step's arguments up to the sampling settings.
      *
      * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed

@@ -78,7 +78,7 @@ public final class GpuMemory {
     }
 
     /**
-     * Bounds the prefill and the steps of a decoding session.
+     * Bounds the prefill, the appends and the steps of a decoding session.
      *
      * @param promptTokens longest prompt
      * @param tokens longest prompt plus completion
@@ -97,7 +97,11 @@ public final class GpuMemory {
         // One layer of the cache is copied when it grows, or as float32 under a soft cap; several when slots move.
         long layer = rows * Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
-        return Math.max(prefill, step) + Math.max(layer, moved);
+        // An append attends, and updates recurrent state, for one span at a time.
+        long append = AppendPass.mostTokens(slots, tokens) * perToken
+                + Padding.cache(tokens) * attention(AppendPass.SPAN_TOKENS)
+                + 4 * cache.bytesPerSlot();
+        return Math.max(append, Math.max(prefill, step) + Math.max(layer, moved));
     }
 
     private long stream() {

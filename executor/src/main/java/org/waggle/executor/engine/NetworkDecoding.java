@@ -47,6 +47,14 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
+    public void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans);
+            policy.script().run(threads(), "append", model(arguments, weights));
+        }
+    }
+
+    @Override
     public TorchArguments stepArguments(IValue weights, SlotCache cache, int used) {
         return model(new TorchArguments().list(cache.entries()), weights).integer(used);
     }

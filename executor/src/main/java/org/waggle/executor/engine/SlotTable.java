@@ -9,7 +9,7 @@ import java.util.List;
  * are stepped stay in the first rows, and finished ones cost nothing.
  */
 final class SlotTable {
-    /** The slot's next token is drawn from what the prompt left; there is no token to feed. */
+    /** The slot's next token is drawn from what a prefill or an append left; there is no token to feed. */
     static final int NOTHING_TO_FEED = -1;
 
     private final int[] rowOf;
@@ -36,7 +36,7 @@ final class SlotTable {
         return slotOf[row];
     }
 
-    /** Tokens of a slot, prompt and drawn ones. */
+    /** Tokens of a slot: prompt, appended and drawn ones. */
     int length(int slot) {
         return lengths[slot];
     }
@@ -46,7 +46,7 @@ final class SlotTable {
         return pending[slot];
     }
 
-    /** Tokens that a slot has drawn. */
+    /** Tokens that a slot has drawn since it was seated or appended to. */
     int drawn(int slot) {
         return lengths[slot] - prompts[slot];
     }
@@ -55,6 +55,15 @@ final class SlotTable {
         prompts[slot] = length;
         lengths[slot] = length;
         pending[slot] = NOTHING_TO_FEED;
+    }
+
+    /** Records appended tokens; if there are any, the pending one was fed with them. */
+    void extend(int slot, int tokens) {
+        lengths[slot] += tokens;
+        prompts[slot] = lengths[slot];
+        if (tokens > 0) {
+            pending[slot] = NOTHING_TO_FEED;
+        }
     }
 
     void append(int slot, int token) {

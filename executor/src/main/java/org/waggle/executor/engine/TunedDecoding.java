@@ -39,6 +39,14 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
+    public void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans);
+            policy.decode("append", model(arguments, weights));
+        }
+    }
+
+    @Override
     public TorchArguments stepArguments(IValue weights, SlotCache cache, int used) {
         TorchArguments arguments = new TorchArguments();
         cache.entries().forEach(arguments::tensor);

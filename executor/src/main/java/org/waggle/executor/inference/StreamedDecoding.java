@@ -79,6 +79,11 @@ final class StreamedDecoding implements DecodingSession {
     }
 
     @Override
+    public void append(int[] slots, int[][] appended) {
+        session.append(slots, appended);
+    }
+
+    @Override
     public void close() {
         session.close();
     }

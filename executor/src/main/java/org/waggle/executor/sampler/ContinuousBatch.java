@@ -3,6 +3,7 @@ package org.waggle.executor.sampler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,13 +17,15 @@ import org.waggle.common.spi.DecodingSession;
 /**
  * Continuous batching (Yu et al., Orca, OSDI 2022): a closed sequence frees its slot for the next one at once, and the
  * prompt of a group is computed once. Slots are refilled when a quarter of them is free, as computing a few prompts
- * costs nearly as much as computing many. A sequence that waits between turns is never evicted.
+ * costs nearly as much as computing many. A sequence that waits between turns is never evicted, so its next turn
+ * computes only the appended tokens.
  */
 public final class ContinuousBatch extends GeneratorLoop {
     private final DecodingSession session;
     private final Queue<Turn> waiting = new ArrayDeque<>();
     private final Queue<Integer> free = new PriorityQueue<>();
     private final Map<Integer, Integer> slotOfSequence = new HashMap<>();
+    private final SortedMap<Integer, Turn> continuingBySlot = new TreeMap<>();
     private final SortedMap<Integer, LiveTurn> liveBySlot = new TreeMap<>();
 
     /** A generator over all slots of a session, which the caller closes. */
@@ -37,9 +40,7 @@ public final class ContinuousBatch extends GeneratorLoop {
         if (slot == null) {
             waiting.add(turn);
         } else {
-            // A session cannot prefill at an offset, so the whole context is computed again.
-            prefill(List.of(turn.context()), new int[] {0}, new int[] {slot});
-            liveBySlot.put(slot, new LiveTurn(turn, session));
+            continuingBySlot.put(slot, turn);
         }
     }
 
@@ -53,6 +54,11 @@ public final class ContinuousBatch extends GeneratorLoop {
 
     @Override
     protected boolean advance() {
+        if (!continuingBySlot.isEmpty()) {
+            // Turns that are requested during this pass join the next step too.
+            append();
+            return true;
+        }
         int admitted = Math.min(waiting.size(), free.size());
         if (admitted > 0 && (free.size() * 4 >= session.slots() || liveBySlot.isEmpty())) {
             refill(admitted);
@@ -64,24 +70,29 @@ public final class ContinuousBatch extends GeneratorLoop {
         return true;
     }
 
+    private void append() {
+        session.append(
+                continuingBySlot.keySet().stream().mapToInt(Integer::intValue).toArray(),
+                continuingBySlot.values().stream().map(Turn::appended).toArray(int[][]::new));
+        continuingBySlot.forEach((slot, turn) -> liveBySlot.put(slot, new LiveTurn(turn, session)));
+        continuingBySlot.clear();
+    }
+
     private void refill(int count) {
+        IdentityHashMap<int[], Integer> rowOfPrompt = new IdentityHashMap<>();
         List<int[]> prompts = new ArrayList<>();
         int[] rows = new int[count];
         int[] slots = new int[count];
         for (int i = 0; i < count; i++) {
             Turn turn = waiting.remove();
-            if (i == 0 || turn.context() != prompts.get(prompts.size() - 1)) {
-                prompts.add(turn.context());
-            }
-            rows[i] = prompts.size() - 1;
+            rows[i] = rowOfPrompt.computeIfAbsent(turn.context(), prompt -> {
+                prompts.add(prompt);
+                return prompts.size() - 1;
+            });
             slots[i] = free.remove();
             slotOfSequence.put(turn.sequence(), slots[i]);
             liveBySlot.put(slots[i], new LiveTurn(turn, session));
         }
-        prefill(prompts, rows, slots);
-    }
-
-    private void prefill(List<int[]> prompts, int[] rows, int[] slots) {
         try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, rows, slots);
         }

@@ -1,10 +1,10 @@
 package org.waggle.executor.sampler;
 
-import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -25,10 +25,22 @@ public abstract class GeneratorLoop implements Generator {
      * A requested turn.
      *
      * @param sequence index of its sequence, in the order of opening
-     * @param context all tokens before it
+     * @param joined joins all tokens before it
+     * @param appended the end of them that neither the prompt nor an earlier turn had
      * @param then must be called once, on the loop's thread
      */
-    public record Turn(int sequence, int[] context, SamplingSettings settings, Seed seed, Consumer<Completion> then) {}
+    public record Turn(
+            int sequence,
+            Supplier<int[]> joined,
+            int[] appended,
+            SamplingSettings settings,
+            Seed seed,
+            Consumer<Completion> then) {
+        /** Returns all tokens before the turn: a copy, or the prompt's own array if nothing follows it. */
+        public int[] context() {
+            return joined.get();
+        }
+    }
 
     /** Accepts a turn, without blocking. */
     protected abstract void begin(Turn turn);
@@ -69,21 +81,22 @@ public abstract class GeneratorLoop implements Generator {
 
     private final class OpenSequence implements Sequence {
         private final int index;
-        private int[] context;
+        private Context context;
         private boolean isSampling;
         private boolean isClosed;
 
         OpenSequence(int index, int[] prompt) {
             this.index = index;
-            this.context = prompt;
+            this.context = new Context(prompt);
         }
 
         @Override
         public synchronized void next(int[] appended, SamplingSettings settings, Seed seed, Consumer<Completion> then) {
             requireIdle();
             isSampling = true;
-            append(appended);
-            Turn turn = new Turn(index, context, settings, seed, completion -> {
+            int[] own = appended.clone();
+            context = context.plus(own);
+            Turn turn = new Turn(index, context::tokens, own, settings, seed, completion -> {
                 finish(completion);
                 then.accept(completion);
             });
@@ -91,15 +104,8 @@ public abstract class GeneratorLoop implements Generator {
         }
 
         private synchronized void finish(Completion completion) {
-            append(completion.tokens());
+            context = context.plus(completion.tokens().clone());
             isSampling = false;
-        }
-
-        private void append(int[] tokens) {
-            if (tokens.length > 0) {
-                context = Arrays.copyOf(context, context.length + tokens.length);
-                System.arraycopy(tokens, 0, context, context.length - tokens.length, tokens.length);
-            }
         }
 
         @Override
