@@ -54,7 +54,8 @@ public record RunFolder(Path root) {
     public static void refuseTaken(Storage storage, Path root) {
         if (storage.exists(new RunFolder(root).recipe())) {
             throw RunException.input(
-                    "Cannot start in %s: it already contains a run (resume it with --resume %s, or choose another --run)",
+                    "Cannot start in %s: it already contains a run (resume it with --resume %s, or choose another"
+                            + " --run)",
                     root, root);
         }
     }
@@ -121,6 +122,11 @@ public record RunFolder(Path root) {
     /** As {@link #data()}, of phases that have tasks of their own. */
     public Path dataOfPhase(String phase) {
         return new Path(root, DATA + "-phases/" + phase);
+    }
+
+    /** Snapshots of the tables that the environment and the rewards read. */
+    public Path tables() {
+        return new Path(root, DATA + "-tables");
     }
 
     /** The Python code of the run's reward functions. */

@@ -1,6 +1,7 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.Dataset;
@@ -12,6 +13,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
@@ -48,7 +50,7 @@ public record PhaseTasks(
     public RunContext of(PhaseRecipe phase) {
         RunContext judged = phase.rewards().isEmpty()
                 ? context
-                : context.with(judges.apply(context.recipe().with(phase.rewards())));
+                : context.with(judges.apply(context.recipe().with(rewards(phase))));
         if (!phase.hasOwnTask()) {
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
@@ -56,6 +58,15 @@ public record PhaseTasks(
         PhaseExamples.of(context.recipe(), phase, context.specs().get(0), task)
                 .ifPresent(examples -> examples.lines().forEach(told));
         return judged.with(Datasets.forPhase(task, phase));
+    }
+
+    /** Only the context's copy of a phase has rewards that are bound to their tables. */
+    private Map<String, Reward> rewards(PhaseRecipe phase) {
+        return context.recipe().phases().stream()
+                .filter(each -> each.name().equals(phase.name()))
+                .findFirst()
+                .orElse(phase)
+                .rewards();
     }
 
     private Task opened(PhaseRecipe phase) {

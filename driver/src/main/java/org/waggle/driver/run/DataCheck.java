@@ -2,6 +2,7 @@ package org.waggle.driver.run;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,6 +15,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.tables.ReferenceCheck;
+import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
@@ -54,9 +57,10 @@ public final class DataCheck implements AutoCloseable {
      */
     public List<PhaseExamples> read(Recipe recipe) {
         List<Model> models = Models.ofNodes(recipe, storage);
+        Recipe bound = TableSnapshots.areNeeded(recipe) ? withCheckedTables(recipe) : recipe;
         Recipe opened = DerivedTask.source(recipe.task()) instanceof RowTask
-                ? Datasets.opened(spark(), recipe, models.get(0).spec(), folder("task"), log)
-                : recipe;
+                ? Datasets.opened(spark(), bound, models.get(0).spec(), folder("task"), log)
+                : bound;
         List<PhaseExamples> all = new ArrayList<>();
         for (Recipe part : opened.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
@@ -74,6 +78,15 @@ public final class DataCheck implements AutoCloseable {
                 .filter(hint -> !hint.isEmpty())
                 .forEach(hint -> log.accept("hint: " + hint));
         return all;
+    }
+
+    /** Reports on all reference queries, before the validation of the rows stops at the first bad one. */
+    private Recipe withCheckedTables(Recipe recipe) {
+        TableSnapshots tables = new TableSnapshots(spark(), folder("tables"), Optional.empty(), log);
+        Recipe bound = tables.bind(recipe);
+        Task unvalidated = Datasets.opened(spark(), recipe.task(), null, Needs.NONE, folder("references"), line -> {});
+        new ReferenceCheck(tables).lines(bound.with(unvalidated)).forEach(log);
+        return bound;
     }
 
     private Task ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunCode;
@@ -67,10 +68,15 @@ public final class Evaluation {
                         spark,
                         Datasets.opened(
                                 spark,
-                                recipe,
+                                new TableSnapshots(
+                                                spark,
+                                                new Path(temporary.folder(), "tables"),
+                                                run.map(RunFolder::tables),
+                                                told -> {})
+                                        .bind(recipe),
                                 model.spec(),
                                 data.filter(folder -> Datasets.areAt(storage, folder))
-                                        .orElse(temporary.folder()),
+                                        .orElse(new Path(temporary.folder(), "task")),
                                 told -> {}),
                         List.of(model.named("policy")),
                         StopSignal.never(),

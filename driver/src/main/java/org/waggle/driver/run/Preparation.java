@@ -73,6 +73,7 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
     /** What another recipe left would be taken as it is. */
     private void deleteData(Storage storage, RunFolder folder) {
         storage.delete(folder.data());
+        storage.delete(folder.tables());
         recipe.allNodes().keySet().forEach(node -> storage.delete(folder.data(node)));
     }
 

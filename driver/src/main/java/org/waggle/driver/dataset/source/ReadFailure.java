@@ -45,7 +45,7 @@ public final class ReadFailure {
     }
 
     /** What Spark says, without the frame of its messages. */
-    static String said(Throwable cause) {
+    public static String said(Throwable cause) {
         String message = String.valueOf(cause.getMessage())
                 .lines()
                 .filter(Predicate.not(String::isBlank))

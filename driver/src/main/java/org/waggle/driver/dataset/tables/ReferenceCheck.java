@@ -1,0 +1,100 @@
+package org.waggle.driver.dataset.tables;
+
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.TableReader.ReferenceQueries;
+import org.waggle.common.spi.TableReader.Snapshot;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.source.ReadFailure;
+
+/** Lets a recipe's rewards compare their reference queries with Spark. */
+public final class ReferenceCheck {
+    private static final int MAX_PROBLEMS_PER_SPLIT = 5000;
+
+    private final SparkSession spark = SparkSession.builder().getOrCreate().newSession();
+
+    /** Opens a session in which the snapshots are views, under the last parts of their names. */
+    public ReferenceCheck(TableSnapshots tables) {
+        for (Snapshot table : tables.all()) {
+            spark.read()
+                    .parquet(table.files().toArray(String[]::new))
+                    .createOrReplaceTempView(
+                            TableCopy.quoted(table.name().get(table.name().size() - 1)));
+        }
+    }
+
+    /** Returns the report for a bound recipe whose task has been opened. */
+    public List<String> lines(Recipe recipe) {
+        Task task = recipe.task();
+        Seed seed = new Seed(recipe.seed());
+        List<Problem> problems = Stream.of(Split.values())
+                .flatMap(split -> LongStream.range(0, Math.min(task.size(split), MAX_PROBLEMS_PER_SPLIT))
+                        .mapToObj(index -> task.problem(seed, split, index)))
+                .toList();
+        return Components.find(recipe, ReferenceQueries.class).stream()
+                .distinct()
+                .flatMap(reward -> reward.check(problems, this::rows).stream())
+                .toList();
+    }
+
+    private List<List<Object>> rows(ReferenceQueries.Request request) {
+        try {
+            return spark.sql(request.sql()).takeAsList(request.maxRows()).stream()
+                    .map(this::values)
+                    .toList();
+        } catch (Exception e) {
+            // Scala does not declare its checked exceptions.
+            throw new RunException(FailureKind.INPUT, ReadFailure.said(e), e);
+        }
+    }
+
+    private List<Object> values(Row row) {
+        List<Object> values = new ArrayList<>();
+        for (int i = 0; i < row.size(); i++) {
+            values.add(value(row.get(i)));
+        }
+        return values;
+    }
+
+    private @Nullable Object value(@Nullable Object value) {
+        if (value instanceof Row struct) {
+            return values(struct);
+        }
+        if (value instanceof scala.collection.Seq) {
+            return values(RowFactory.create(RowFactory.create(value).getList(0).toArray()));
+        }
+        if (value instanceof scala.collection.Map) {
+            Map<Object, Object> map = new LinkedHashMap<>();
+            RowFactory.create(value).getJavaMap(0).forEach((key, each) -> map.put(value(key), value(each)));
+            return map;
+        }
+        if (value instanceof Timestamp time) {
+            return local(time.toInstant());
+        }
+        return value instanceof Instant time ? local(time) : value;
+    }
+
+    private LocalDateTime local(Instant time) {
+        return LocalDateTime.ofInstant(
+                time, ZoneId.of(spark.conf().get("spark.sql.session.timeZone"), ZoneId.SHORT_IDS));
+    }
+}

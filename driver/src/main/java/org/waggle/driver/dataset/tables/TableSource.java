@@ -1,0 +1,83 @@
+package org.waggle.driver.dataset.tables;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.DataFrameReader;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+
+/** A table as a recipe names it: a path if it has a slash or a data file's extension, and otherwise a catalog name. */
+record TableSource(String text) {
+    private static final Pattern EXTENSION = Pattern.compile("(?i)\\.(parquet|orc|csv|tsv|jsonl?)(\\.(gz|bz2))?$");
+    private static final Pattern NAME_PART = Pattern.compile("`((?:[^`]|``)+)`|([^.`]+)");
+    private static final Map<String, String> CSV =
+            Map.of("header", "true", "inferSchema", "true", "multiLine", "true", "escape", "\"");
+
+    private boolean isPath() {
+        return text.contains("/") || EXTENSION.matcher(text).find();
+    }
+
+    /** Returns the parts of its name in SQL. */
+    List<String> name() {
+        if (isPath()) {
+            return List.of(EXTENSION.matcher(new Path(text).getName()).replaceFirst(""));
+        }
+        return NAME_PART
+                .matcher(text)
+                .results()
+                .map(part ->
+                        part.group(1) == null ? part.group(2) : part.group(1).replace("``", "`"))
+                .toList();
+    }
+
+    Dataset<Row> rows(SparkSession spark, Storage storage) {
+        if (!isPath()) {
+            return spark.table(text);
+        }
+        Path path = storage.qualified(text);
+        if (!storage.exists(path)) {
+            throw RunException.input("Cannot read table %s: there is no such file or folder", text);
+        }
+        String format = format(storage, path)
+                .orElseThrow(() -> RunException.input(
+                        "Cannot read table %s: unknown format (must be .parquet, .orc, .csv, .tsv or .jsonl files)",
+                        text));
+        DataFrameReader reader = spark.read().option("mode", "FAILFAST");
+        return switch (format) {
+            case "csv", "tsv" ->
+                reader.options(CSV)
+                        .option("sep", format.equals("csv") ? "," : "\t")
+                        .csv(path.toString());
+            case "jsonl" -> reader.json(path.toString());
+            default -> reader.format(format).load(path.toString());
+        };
+    }
+
+    /** A folder has the format of its first data file. Delta's files include deleted rows, so it needs its reader. */
+    private static Optional<String> format(Storage storage, Path path) {
+        if (Storage.reading(path, () -> storage.fileSystem(path).getFileStatus(path))
+                .isFile()) {
+            Matcher extension = EXTENSION.matcher(path.getName());
+            return extension.find() ? Optional.of(extension.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
+        }
+        if (storage.exists(new Path(path, "_delta_log"))) {
+            return Optional.of("delta");
+        }
+        return storage.list(path).stream()
+                .map(FileStatus::getPath)
+                .filter(child -> !child.getName().matches("[._].*"))
+                .sorted(Comparator.comparing(Path::getName))
+                .flatMap(child -> format(storage, child).stream())
+                .findFirst();
+    }
+}
