@@ -121,7 +121,8 @@ public final class RecipeReader {
         if (!overrides.stream().allMatch(RecipeReader::appliesOnResume)
                 || !resumed.rollouts().equals(changed.rollouts())) {
             throw RunException.input(
-                    "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and probe-tolerance of rollouts may change, and engine.state-replicas");
+                    "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
+                            + " probe-tolerance of rollouts may change, and engine.state-replicas");
         }
         return resumed;
     }
@@ -140,7 +141,10 @@ public final class RecipeReader {
     }
 
     private YamlNode overridden(String source, String yamlText, List<String> overrides) {
-        YamlNode root = parsed(source, yamlText);
+        return overridden(source, parsed(source, yamlText), overrides);
+    }
+
+    private YamlNode overridden(String source, YamlNode root, List<String> overrides) {
         boolean isShort = defaults != null;
         if (isShort) {
             ShortForms.writeOut(source, root);
@@ -223,7 +227,34 @@ public final class RecipeReader {
         if (isPart(root, "task")) {
             return (TaskRecipe) records.read(TaskRecipe.class, complete(TaskRecipe.class, root), "");
         }
+        if (otherwise.isEmpty()) {
+            throw RunException.input(
+                    "Missing value: --reward (%s has no rewards; the environment's own is --reward environment)",
+                    source);
+        }
         return new TaskRecipe((Task) records.read(Task.class, complete(Task.class, root), ""), otherwise);
+    }
+
+    /**
+     * Reads some keys of a recipe. The others must exist, but their values are not read.
+     *
+     * @param kind a record whose keys are among the recipe's
+     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with those keys
+     */
+    public <T extends Record> T part(Class<T> kind, String source, String yamlText, List<String> overrides) {
+        return part(kind, overridden(source, yamlText, overrides));
+    }
+
+    private <T extends Record> T part(Class<T> kind, YamlNode root) {
+        RecipeParts.retain(kind, Recipe.class, root, "");
+        return kind.cast(records.read(kind, complete(kind, root), ""));
+    }
+
+    /** As {@link #part}; the text may also be a single environment. */
+    public EnvironmentRecipe environment(String source, String yamlText, List<String> overrides) {
+        YamlNode root = parsed(source, yamlText);
+        YamlNode recipe = RecipeParts.isRecipe(root) ? root : ShortForms.map("environment", root);
+        return part(EnvironmentRecipe.class, overridden(source, recipe, overrides));
     }
 
     /** Whether it has a key of a recipe; a component, which has a type, may have one of that name too. */

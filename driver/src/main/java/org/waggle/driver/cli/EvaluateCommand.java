@@ -13,12 +13,16 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.evaluation.Measurements;
 import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.Evaluation;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
@@ -51,6 +55,7 @@ import picocli.CommandLine.Spec;
             "  waggle evaluate runs/swarm-arithmetic --node ben",
             "  waggle evaluate path/to/model --recipe recipes/arithmetic-grpo.yaml",
             "  waggle evaluate --model path/to/model --task tasks/sums.yaml --k 1,4 --json",
+            "  waggle evaluate DIR --task tasks.jsonl --environment env.yaml --reward math",
             "  waggle evaluate --ranked scores.jsonl --json",
             "  waggle evaluate --ranked answers.jsonl --reward math",
             "  waggle evaluate --fool --reward math --task tasks/sums.yaml"
@@ -99,14 +104,21 @@ final class EvaluateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (task.environment().isGiven() && (judge.isGiven() || !task.isGiven())) {
+            throw RunException.input(
+                    "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
+                            + " environment; change that with --set environment=SPEC)");
+        }
         if (judge.isGiven()) {
             judge.check(command);
             ModelSpec counted = model == null ? null : opened(model).spec();
             JudgeEvaluation evaluation =
                     new JudgeEvaluation(task, new Seed(recipes.seed().orElse(0)), counted);
-            System.out.print(judge.ranked()
-                    .map(file -> evaluation.ranked(file, judge.threshold(command, task.threshold())))
-                    .orElseGet(() -> evaluation.fooled(new TaskFiles(spark))));
+            try (LazySpark lazy = spark.lazily("evaluate")) {
+                System.out.print(judge.ranked()
+                        .map(file -> evaluation.ranked(file, judge.threshold(command, task.threshold())))
+                        .orElseGet(() -> evaluation.fooled(new TaskFiles(lazy))));
+            }
             return 0;
         }
         String source = source();
@@ -152,18 +164,29 @@ final class EvaluateCommand implements Callable<Integer> {
         }
         TaskRecipe spec = task.recipe();
         InferenceModel opened = opened(source);
-        return new TaskFiles(spark).read(spec, opened.spec(), read -> measure(opened, read));
+        Optional<EnvironmentSpec> named = task.environment().read(spark, source);
+        Environment environment = named.map(it -> it.recipe().environment()).orElse(new Environment.None());
+        try (LazySpark lazy = spark.lazily("evaluate")) {
+            // Bound together, because a reward may query the environment's tables.
+            Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
+            TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
+            return measure(
+                    opened, read, named.map(it -> it.with(bound.environment()).runner(lazy)));
+        }
     }
+
+    private record Bound(Environment environment, TaskRecipe task) {}
 
     private InferenceModel opened(String source) {
         return task.formatted(precision.applyTo(choice.read(spark.storage(), source)));
     }
 
-    private int measure(InferenceModel opened, TaskRecipe spec) {
+    private int measure(InferenceModel opened, TaskRecipe spec, Optional<EpisodeRunner> episodes) {
         Seed seed = new Seed(recipes.seed().orElse(0));
         try (Generator local = Generator.open(opened, spark.gpu(), ModelOptions::printHint)) {
             Together evaluator = task.evaluator(spec, local, seed);
-            SortedMap<String, Measurement> measured = new TaskEvaluation(spec, evaluator, seed, task.timeout())
+            SortedMap<String, Measurement> measured = new TaskEvaluation(
+                            spec, evaluator, seed, task.timeout(), episodes)
                     .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));
             System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         }

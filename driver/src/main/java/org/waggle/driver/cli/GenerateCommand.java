@@ -3,13 +3,20 @@ package org.waggle.driver.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.report.TranscriptLine;
+import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Command;
@@ -22,20 +29,23 @@ import picocli.CommandLine.Parameters;
         name = "generate",
         description = {
             "Generates completions for text or chat prompts, without Spark.",
-            "A single completion is streamed as it is generated."
+            "A single completion is streamed as it is generated. With --environment, each",
+            "prompt opens an episode, and its transcript is printed."
         },
         footer = {
             "",
             "Examples:",
             "  waggle generate runs/arithmetic-grpo \"47+85=\" \"12+9=\" --temperature 0",
-            "  waggle generate --model path/to/model --chat \"What is 12 + 30?\""
+            "  waggle generate --model path/to/model --chat \"What is 12 + 30?\"",
+            "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\""
         })
 final class GenerateCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "[RUN|DIR] PROMPT",
             description =
-                    "A model folder, a Hub id, or a run folder (uses its latest checkpoint), unless --model is set; then the prompts.")
+                    "A model folder, a Hub id, or a run folder (uses its latest checkpoint), unless --model is set;"
+                            + " then the prompts.")
     private List<String> words = List.of();
 
     @Option(
@@ -57,7 +67,7 @@ final class GenerateCommand implements Callable<Integer> {
             names = "--system",
             defaultValue = "",
             paramLabel = "TEXT",
-            description = "System message for --chat (default: the one the model was trained with).")
+            description = "System message for --chat and --environment (default: the one the model was trained with).")
     private String system = "";
 
     @Mixin
@@ -72,6 +82,9 @@ final class GenerateCommand implements Callable<Integer> {
 
     @Mixin
     private GenerationOptions sampling = new GenerationOptions();
+
+    @Mixin
+    private EnvironmentOption environment = new EnvironmentOption();
 
     @Mixin
     private PrecisionOption precision = new PrecisionOption();
@@ -90,9 +103,12 @@ final class GenerateCommand implements Callable<Integer> {
     public Integer call() {
         List<Problem> problems = problems();
         InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
-        InferenceModel formatted = chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of());
-        try (Generator open = Generator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
-                .today()) {
+        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
+        if (named.isPresent()) {
+            play(saved, problems, named.get());
+            return 0;
+        }
+        try (Generator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
             SamplingSettings settings = sampling.settings(open.generation(), open.room(problems), 0);
             Seed draws = new Seed(seed).at("generate");
             if (problems.size() * samples == 1) {
@@ -102,6 +118,20 @@ final class GenerateCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private Generator open(InferenceModel formatted) {
+        return Generator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
+                .today();
+    }
+
+    private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named) {
+        EpisodeRunner.requireChatTemplate(saved.spec());
+        try (LazySpark spark = new SparkOptions().lazily("generate");
+                Generator open = open(saved.chat(system, Map.of()))) {
+            Seed draws = new Seed(seed).at("generate");
+            printEpisodes(open.play(problems, samples, sampling.ofEpisodes(open, 0), draws, named.runner(spark)));
+        }
     }
 
     private String source() {
@@ -145,6 +175,23 @@ final class GenerateCommand implements Callable<Integer> {
                 System.out.println(shownBefore(problems.get(i)) + completion.text());
             }
         }
+    }
+
+    /** Prints all episodes before it reports the first that failed. */
+    private static void printEpisodes(List<List<Completion>> completions) {
+        List<Completion> all = completions.stream().flatMap(List::stream).toList();
+        for (int i = 0; i < all.size(); i++) {
+            Trajectory episode = Trajectory.of(all.get(i)).orElseThrow();
+            System.out.print(i == 0 ? "" : System.lineSeparator());
+            Player.print(TranscriptLine.opening(episode.opening()));
+            Player.print(TranscriptLine.afterOpening(episode));
+        }
+        all.stream()
+                .flatMap(completion -> Stream.ofNullable(completion.extra().get(Completion.EPISODE_FAILURE)))
+                .findFirst()
+                .ifPresent(failure -> {
+                    throw RunException.input("%s", failure);
+                });
     }
 
     /** A prompt is shown with what continues it; of a chat only the answer. */

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.inference.Generator;
 import org.waggle.executor.tokenizer.Tokenizer;
 import picocli.CommandLine.Option;
 
@@ -42,8 +44,9 @@ final class GenerationOptions {
     @Option(
             names = "--max-tokens",
             paramLabel = "N",
-            description =
-                    "Maximum completion length in tokens (default: the model's, else 256, limited by the context length).")
+            description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
+                    + " length). In an episode, of all turns and observations (default: 1024, at most half the"
+                    + " context).")
     private @Nullable Integer maxTokens;
 
     @Option(
@@ -60,6 +63,18 @@ final class GenerationOptions {
      * @param usual temperature where neither an option nor the model says one
      */
     SamplingSettings settings(JsonNode generation, int room, double usual) {
+        return withLength(generation, fitting(generation, room), usual);
+    }
+
+    /** The settings of episodes, whose observations the model's own length limit does not allow for. */
+    SamplingSettings ofEpisodes(Generator model, double usual) {
+        return withLength(
+                model.generation(),
+                EpisodeRunner.defaultMaxTokens(model.policy().spec()),
+                usual);
+    }
+
+    private SamplingSettings withLength(JsonNode generation, int length, double usual) {
         tellWhatIsLeftOut(generation);
         JsonNode model = generation.path("do_sample").asBoolean() ? generation : generation.path("");
         return new SamplingSettings(
@@ -68,7 +83,7 @@ final class GenerationOptions {
                 topP != null ? topP : model.path("top_p").asDouble(1),
                 minP != null ? minP : model.path("min_p").asDouble(0),
                 0,
-                maxTokens != null ? maxTokens : fitting(generation, room),
+                maxTokens != null ? maxTokens : length,
                 stop);
     }
 

@@ -10,6 +10,7 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.driver.evaluation.FalsePositiveRates;
 import org.waggle.driver.evaluation.MasterKeys;
 import org.waggle.driver.evaluation.Measurements;
@@ -45,7 +46,7 @@ record JudgeEvaluation(
         TaskRecipe given = options.recipe();
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
         TaskRecipe judged = new TaskRecipe(given.task(), rewards.rewards());
-        FalsePositiveRates fooled = files.read(judged, model, read -> fooled(read, rewards));
+        FalsePositiveRates fooled = fooled(files.read(judged, model, new Environment.None()), rewards);
         return options.json() ? fooled.json() : fooled.table();
     }
 

@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
             DoctorCommand.class,
             EvaluateCommand.class,
             GenerateCommand.class,
+            PlayCommand.class,
             LogprobsCommand.class,
             TokenizeCommand.class,
             RewardCommand.class,

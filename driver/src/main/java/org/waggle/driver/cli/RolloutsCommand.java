@@ -8,6 +8,7 @@ import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.RolloutPairs;
+import org.waggle.executor.task.RolloutTurns;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +21,8 @@ import scala.Console;
         description = {
             "Queries the rollouts of a run with Spark SQL.",
             "The table rollouts has one row per completion; rollout_pairs has one per pair",
-            "of completions of a problem. Without SQL, prints the schema. Example:"
+            "of completions of a problem, and turns one per turn of an episode. Without SQL,",
+            "prints the schema. Example:"
         },
         footer = {
             "",
@@ -57,6 +59,7 @@ final class RolloutsCommand implements Callable<Integer> {
         try (SparkSession session = spark.sql("rollouts")) {
             session.read().parquet(table).createOrReplaceTempView("rollouts");
             session.sql(RolloutPairs.SQL).createOrReplaceTempView("rollout_pairs");
+            session.sql(RolloutTurns.SQL).createOrReplaceTempView("turns");
             Dataset<Row> found = session.sql(sql);
             // Scala writes to the stream that standard output was when it first wrote.
             return Console.withOut(System.out, () -> {

@@ -7,6 +7,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
@@ -80,6 +81,10 @@ final class SparkOptions {
 
     JavaSparkContext open(String name) {
         return SparkSessions.open(name, master, settings());
+    }
+
+    LazySpark lazily(String name) {
+        return new LazySpark(() -> open(name), System.err::println);
     }
 
     SparkSession sql(String name) {

@@ -1,41 +1,46 @@
 package org.waggle.driver.cli;
 
-import java.util.function.Function;
-import org.apache.spark.api.java.JavaSparkContext;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Problems of a task that Spark reads from files or tables, for as long as a command works with them.
+ * Reads the problems of a task from files or tables.
  *
- * @param spark opens the session that reads them; none is started for other tasks
+ * @param spark is not started for other tasks; the problems are available until it is closed
  */
-record TaskFiles(SparkOptions spark) {
+record TaskFiles(LazySpark spark) {
     /**
-     * Works with a task whose problems can be asked for.
+     * Returns the recipe with its problems available.
      *
      * @param model whose tokens are counted; null: none are, and no problem is too long
      */
-    <T> T read(TaskRecipe recipe, @Nullable ModelSpec model, Function<TaskRecipe, T> work) {
-        if (!(DerivedTask.source(recipe.task()) instanceof RowTask)) {
-            return work.apply(recipe);
+    TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
+        Needs needs = Needs.of(recipe.task(), recipe.rewards()).with(environment);
+        return recipe.with(read(recipe.task(), model, needs, Optional.empty()));
+    }
+
+    /**
+     * As above, for a task alone.
+     *
+     * @param snapshot where a run may have stored the task's rows
+     */
+    Task read(Task task, @Nullable ModelSpec model, Needs needs, Optional<Path> snapshot) {
+        if (!(DerivedTask.source(task) instanceof RowTask)) {
+            return task;
         }
-        try (JavaSparkContext context = spark.open("evaluate");
-                TemporaryData data = TemporaryData.on(new Storage(context.hadoopConfiguration()))) {
-            return work.apply(recipe.with(Datasets.opened(
-                    context,
-                    recipe.task(),
-                    model,
-                    Needs.of(recipe.task(), recipe.rewards()),
-                    data.folder(),
-                    System.err::println)));
-        }
+        Storage storage = new Storage(spark.context().hadoopConfiguration());
+        Path folder = snapshot.filter(stored -> Datasets.areAt(storage, stored)).orElseGet(() -> spark.folder("task"));
+        return Datasets.opened(spark.context(), task, model, needs, folder, System.err::println);
     }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -18,6 +19,7 @@ import org.waggle.driver.evaluation.TaskEvaluation;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Mixin;
@@ -34,8 +36,9 @@ final class TaskOptions {
     @Option(
             names = "--reward",
             paramLabel = "SPEC",
-            description = "Reward for a task that has none (default: exact-match), or the reward that --ranked"
-                    + " and --fool evaluate.")
+            description =
+                    "Reward for a task that has none (default: exact-match; none with --environment), or the reward"
+                            + " that --ranked and --fool evaluate.")
     private @Nullable String reward;
 
     @Option(
@@ -101,13 +104,23 @@ final class TaskOptions {
     @Mixin
     private GenerationOptions sampling = new GenerationOptions();
 
+    @Mixin
+    private EnvironmentOption environment = new EnvironmentOption();
+
+    EnvironmentOption environment() {
+        return environment;
+    }
+
     boolean isGiven() {
         return task != null;
     }
 
     /** Applies the prompt format of the options. */
     InferenceModel formatted(InferenceModel model) {
-        return chat ? model.chat(system, Map.of()) : model.plain();
+        if (environment.isGiven()) {
+            EpisodeRunner.requireChatTemplate(model.spec());
+        }
+        return chat || environment.isGiven() ? model.chat(system, Map.of()) : model.plain();
     }
 
     boolean json() {
@@ -131,6 +144,10 @@ final class TaskOptions {
         SortedMap<String, Reward> rewards = new Spec(reward == null ? "exact-match" : reward)
                 .read("--reward", reader::rewards)
                 .channels();
+        if (reward == null && environment.isGiven()) {
+            // No default suits both games and tools, and the wrong one would score 0 everywhere.
+            return new Spec(task).read("--task", (source, yaml) -> reader.task(source, yaml, new TreeMap<>()));
+        }
         return new Spec(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
     }
 
@@ -166,7 +183,8 @@ final class TaskOptions {
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;
         int asked = asked(recipe);
         int room = model.room(TaskEvaluation.problems(recipe, asked, seed));
-        SamplingSettings settings = sampling.settings(model.generation(), room, 1);
+        SamplingSettings settings =
+                environment.isGiven() ? sampling.ofEpisodes(model, 1) : sampling.settings(model.generation(), room, 1);
         return new Together(List.of(
                 new PassAtK(asked, samples, counts, judge, threshold, settings),
                 new MajorityAtK(asked, samples, counts, judge, threshold, answer, settings)));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.UUID;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.util.ShutdownHookManager;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
@@ -30,6 +31,11 @@ public record TemporaryData(Storage storage, Path folder) implements AutoCloseab
                     "Cannot open the default file system: %s (see fs.defaultFS)".formatted(e.getMessage()),
                     e);
         }
+    }
+
+    /** Deletes the folder when the JVM exits, before Hadoop closes its file systems. */
+    public void deleteOnExit() {
+        ShutdownHookManager.get().addShutdownHook(this::close, FileSystem.SHUTDOWN_HOOK_PRIORITY + 1);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.waggle.driver.evaluation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -17,7 +18,10 @@ import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.evaluator.AskedTask;
 import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.rollout.SingleTurns;
@@ -32,8 +36,10 @@ import org.waggle.executor.score.EvaluationWorker;
  * @param evaluator what is measured
  * @param seed of problems and draws
  * @param judgeSeconds seconds that a reward may take for a problem's completions
+ * @param episodes empty for single turns
  */
-public record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, int judgeSeconds) {
+public record TaskEvaluation(
+        TaskRecipe recipe, Together evaluator, Seed seed, int judgeSeconds, Optional<EpisodeRunner> episodes) {
     private static final int TIMEOUT_SECONDS = 60;
     private static final int SLOTS = 32;
     private static final int AT_ONCE = 32;
@@ -44,7 +50,7 @@ public record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, i
      * @param progress told how many problems are done
      */
     public SortedMap<String, Measurement> of(OpenPolicy policy, IntConsumer progress) {
-        RolloutWorker roller = roller();
+        RolloutWorker roller = roller(policy.spec());
         EvaluationWorker judge = judge();
         List<SortedMap<String, Double>> measured = new ArrayList<>();
         for (int from = 0; from < evaluator.problems(); from += AT_ONCE) {
@@ -75,11 +81,14 @@ public record TaskEvaluation(TaskRecipe recipe, Together evaluator, Seed seed, i
                 .toList();
     }
 
-    private RolloutWorker roller() {
+    private RolloutWorker roller(ModelSpec model) {
+        GroupSampler sampler = episodes.map(runner -> runner.sampler(model, evaluator.sampling()))
+                .orElseGet(() -> new SingleTurns(
+                        new Guarded<>("sampler", new PlainSampler(evaluator.sampling()), TIMEOUT_SECONDS)));
         return new RolloutWorker(
                 Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new AskedTask(recipe.task(), evaluator)),
                 split(recipe),
-                new SingleTurns(new Guarded<>("sampler", new PlainSampler(evaluator.sampling()), TIMEOUT_SECONDS)),
+                sampler,
                 seed,
                 seed.at("evaluation"),
                 SLOTS);

@@ -27,8 +27,13 @@ public final class PromptText {
     }
 
     private static String turn(JsonNode message) {
+        return message.path("role").asText() + ": " + content(message);
+    }
+
+    /** Returns a message's text, followed by its tool calls as JSON. */
+    static String content(JsonNode message) {
         return Stream.of(message.path("content"), message.path("tool_calls"))
                 .map(part -> part.isContainerNode() ? part.toString() : part.asText(""))
-                .collect(Collectors.joining("", message.path("role").asText() + ": ", ""));
+                .collect(Collectors.joining());
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
@@ -20,27 +21,44 @@ import org.waggle.executor.rollout.CollectedRollout;
 
 /** Generates one completion for each row. */
 record Answers(InferenceRows prompts, SamplingSettings settings, long seed) implements RowsWithColumns.Work {
+    /** Turns a row into a request. */
+    @FunctionalInterface
+    interface Requests {
+        Sampler.Request of(JsonNode row) throws BadRow;
+    }
+
     @Override
     public List<Result> of(OpenPolicy policy, List<JsonNode> rows, int slots) {
+        return sampled(
+                rows,
+                row -> request(policy, row),
+                requests -> CollectedRollout.of(policy, requests, settings, slots, session -> session),
+                completion -> Result.of(completion.text()));
+    }
+
+    /** Samples the valid rows together; each other row gets the reason why it is invalid. */
+    static List<Result> sampled(
+            List<JsonNode> rows,
+            Requests request,
+            Function<List<Sampler.Request>, List<List<Completion>>> sampler,
+            Function<Completion, Result> result) {
         List<@Nullable Result> refused = new ArrayList<>();
         List<Sampler.Request> requests = new ArrayList<>();
         for (JsonNode row : rows) {
             try {
-                requests.add(request(policy, row));
+                requests.add(request.of(row));
                 refused.add(null);
             } catch (BadRow | RunException e) {
                 refused.add(Result.none(String.valueOf(e.getMessage())));
             }
         }
-        Iterator<List<Completion>> completions = CollectedRollout.of(
-                        policy, requests, settings, slots, session -> session)
-                .iterator();
+        Iterator<List<Completion>> completions = sampler.apply(requests).iterator();
         return refused.stream()
-                .map(no -> no == null ? Result.of(completions.next().get(0).text()) : no)
+                .map(no -> no == null ? result.apply(completions.next().get(0)) : no)
                 .toList();
     }
 
-    private Sampler.Request request(OpenPolicy policy, JsonNode row) throws BadRow {
+    Sampler.Request request(OpenPolicy policy, JsonNode row) throws BadRow {
         if (Values.optional(row, prompts.prompt()).isEmpty()) {
             throw new BadRow("no text");
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.Serializable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -21,9 +22,8 @@ import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
 
 /**
- * The rows of a partition with two columns more: what a model makes of a row, and where that is nothing the reason.
- * Some hundred rows are held at a time, whatever the partition's size. The last column of an incoming row holds the
- * model's inputs as JSON, and is dropped.
+ * The rows of a partition with the columns of a {@link Result} appended. Some hundred rows are held at a time, whatever
+ * the partition's size. The last column of an incoming row holds the model's inputs as JSON, and is dropped.
  */
 final class RowsWithColumns implements Iterator<Row> {
     private static final int SLOTS = 64;
@@ -34,6 +34,7 @@ final class RowsWithColumns implements Iterator<Row> {
     private final Work work;
     private final PolicyCache.Held held;
     private final int slots;
+    private final int width;
     private final Queue<Row> done = new ArrayDeque<>();
 
     /** What is made of rows. */
@@ -48,18 +49,22 @@ final class RowsWithColumns implements Iterator<Row> {
     }
 
     /**
-     * What the two columns have.
+     * The values of the new columns.
      *
      * @param value the new column's; null if there is none
      * @param reason why there is none; null if there is one
+     * @param episode the transcript as JSON; only work with an environment has this column
      */
-    record Result(@Nullable Object value, @Nullable String reason) {
+    record Result(
+            @Nullable Object value,
+            @Nullable String reason,
+            @Nullable String episode) {
         static Result of(Object value) {
-            return new Result(value, null);
+            return new Result(value, null, null);
         }
 
         static Result none(String reason) {
-            return new Result(null, reason);
+            return new Result(null, reason, null);
         }
     }
 
@@ -67,8 +72,10 @@ final class RowsWithColumns implements Iterator<Row> {
      * The rows; the model stays open in this JVM.
      *
      * @param key names it there
+     * @param width number of columns, including the new ones
      */
-    RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work) {
+    RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, int width) {
+        this.width = width;
         this.rows = rows;
         this.work = work;
         SharedModels models = SharedModels.ofProcess();
@@ -109,14 +116,15 @@ final class RowsWithColumns implements Iterator<Row> {
         return Values.parsed(TextNode.valueOf(row.getString(row.size() - 1)));
     }
 
-    private static Row with(Row row, Result result) {
+    private Row with(Row row, Result result) {
         int kept = row.size() - 1;
-        Object[] values = new Object[kept + 2];
+        Object[] values = new Object[kept + 3];
         for (int i = 0; i < kept; i++) {
             values[i] = row.get(i);
         }
         values[kept] = result.value();
         values[kept + 1] = result.reason();
-        return RowFactory.create(values);
+        values[kept + 2] = result.episode();
+        return RowFactory.create(Arrays.copyOf(values, width));
     }
 }

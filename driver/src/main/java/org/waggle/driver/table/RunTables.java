@@ -15,6 +15,7 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.task.Query;
 
 /** A run's metrics and rollouts as DataFrames. */
 public final class RunTables {
@@ -42,6 +43,11 @@ public final class RunTables {
     /** Returns one row per sampled completion; no rows if the run sampled none. */
     public Dataset<Row> rollouts() {
         return spark.sql(new RolloutTable(storage, folder.rollouts()).query());
+    }
+
+    /** Returns one row per turn of an episode; see {@link org.waggle.executor.task.RolloutTurns}. */
+    public Dataset<Row> turns() {
+        return spark.sql(Query.over(new RolloutTable(storage, folder.rollouts()).query(), "TABLE turns"));
     }
 
     /** Returns one row per step, with a double column for each metric that is null where it wasn't measured. */

@@ -77,12 +77,23 @@ record TableColumns(StructType schema, SQLConf conf) {
      * @throws RunException if one of the two names is taken
      */
     StructType withOutput(String name, DataType type) {
-        for (String added : List.of(name, name + TableModel.REASON)) {
-            if (field(added).isPresent()) {
-                throw RunException.input("Invalid column: %s (the table has one already; name another)", added);
-            }
+        return with(name, type)
+                .with(name + TableModel.REASON, DataTypes.StringType)
+                .schema();
+    }
+
+    /** As {@link #withOutput} for an answer, followed by the transcript of its episode. */
+    StructType withEpisode(String name, DataType transcript) {
+        return new TableColumns(withOutput(name, DataTypes.StringType), conf)
+                .with(name + TableModel.EPISODE, transcript)
+                .schema();
+    }
+
+    private TableColumns with(String name, DataType type) {
+        if (field(name).isPresent()) {
+            throw RunException.input("Invalid column: %s (the table has one already; name another)", name);
         }
-        return schema.add(name, type, true).add(name + TableModel.REASON, DataTypes.StringType, true);
+        return new TableColumns(schema.add(name, type, true), conf);
     }
 
     private Optional<StructField> field(String name) {

@@ -1,11 +1,15 @@
 package org.waggle.driver.table;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
 import org.apache.spark.broadcast.Broadcast;
@@ -16,6 +20,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.data.Precision;
@@ -24,15 +29,22 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.source.TypedRow;
+import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.spark.HubShipping;
 import org.waggle.driver.spark.Message;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.table.TableColumns.Resolved;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.task.RolloutTurns;
+import org.waggle.executor.task.RowTask;
 
 /**
  * Batch inference on DataFrames, with prompts built as in the model's training. On CPUs, a result depends only on the
@@ -44,6 +56,11 @@ import org.waggle.executor.model.SavedSettings;
 public record TableModel(String key, InferenceModel model) {
     /** Suffix of the column that explains why a row has no result. */
     public static final String REASON = "_reason";
+
+    /** Suffix of the column with the transcript of a row's episode. */
+    public static final String EPISODE = "_episode";
+
+    private static final Set<String> COMPLETIONS = Set.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
     /**
      * Reads a model without its weights. One that records no precision runs in bfloat16.
@@ -63,11 +80,23 @@ public record TableModel(String key, InferenceModel model) {
         return model.spec().shape().maxPositions();
     }
 
+    /** Returns the default limit on all turns and observations of an episode together. */
+    public int episodeTokens() {
+        return EpisodeRunner.defaultMaxTokens(model.spec());
+    }
+
     /** Validates the columns of {@link #answered} under the active session, and returns the schema of its result. */
     public static StructType answeredSchema(StructType schema, String input, String output) {
         TableColumns columns = new TableColumns(schema, SQLConf.get());
         columns.input(input);
         return columns.withOutput(output, DataTypes.StringType);
+    }
+
+    /** Validates the columns of {@link #played} under the active session, and returns the schema of its result. */
+    public static StructType playedSchema(StructType schema, String input, String output) {
+        TableColumns columns = new TableColumns(schema, SQLConf.get());
+        columns.input(input);
+        return columns.withEpisode(output, transcript());
     }
 
     /** Validates the columns of {@link #scored} under the active session, and returns the schema of its result. */
@@ -90,9 +119,62 @@ public record TableModel(String key, InferenceModel model) {
         Resolved prompt = columns.input(input);
         return mapped(
                 table,
-                List.of(prompt),
+                inputs(columns, List.of(prompt)),
                 columns.withOutput(output, DataTypes.StringType),
-                new Answers(prompts(columns, prompt), settings, seed));
+                new Answers(prompts(prompt, parts(columns)), settings, seed));
+    }
+
+    /**
+     * Runs an episode for each row. Appends its last turn or the reason why it has no answer, and its transcript.
+     *
+     * @param settings {@code max-tokens} bounds an episode's turns and observations together
+     * @param environment as {@link EnvironmentSpec#read} takes it
+     * @throws RunException as {@link #answered} does, for an invalid environment, or if the model has no chat template
+     */
+    public Dataset<Row> played(
+            Dataset<Row> table, String input, String output, SamplingSettings settings, long seed, String environment) {
+        EpisodeRunner runner = runner(table.sparkSession().sparkContext(), environment);
+        runner.validate(model.spec(), settings);
+        TableColumns columns = TableColumns.of(table);
+        Resolved prompt = columns.input(input);
+        Map<String, Resolved> parts = parts(columns);
+        problemColumns().forEach((role, name) -> columns.find(name).ifPresent(part -> parts.put(role, part)));
+        List<Column> read = inputs(
+                columns,
+                Stream.concat(Stream.of(prompt), parts.values().stream()).toList());
+        if (runner.environment().component().takesSourceColumns()) {
+            read.add(TypedRow.column(table.schema()));
+        }
+        Answers single = new Answers(prompts(prompt, parts), settings, seed);
+        return mapped(
+                        table,
+                        read,
+                        columns.withEpisode(output, DataTypes.StringType),
+                        new EpisodeAnswers(single, runner, TypedRow.schema(table.schema())))
+                .withColumn(output + EPISODE, functions.from_json(column(output + EPISODE), transcript()));
+    }
+
+    private static EpisodeRunner runner(SparkContext context, String spec) {
+        RunSurroundings around = new RunSurroundings(new Storage(context.hadoopConfiguration()), context.getConf());
+        // Never closed: the session is the caller's, and the rows are computed later.
+        LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
+        try {
+            return EnvironmentSpec.read(around, "environment", spec, List.of()).runner(spark);
+        } finally {
+            spark.deleteOnExit();
+        }
+    }
+
+    private static DataType transcript() {
+        return DataType.fromDDL(RolloutTurns.TRAJECTORY);
+    }
+
+    /** The columns that an environment finds in a problem's answer and extra values, by role. */
+    private Map<String, String> problemColumns() {
+        Map<String, String> roles = new TreeMap<>(model.columns());
+        roles.keySet().removeIf(role -> !RowTask.reachesRewards(role) || COMPLETIONS.contains(role));
+        roles.putIfAbsent(RowTask.ANSWER, RowTask.ANSWER);
+        return roles;
     }
 
     /**
@@ -109,9 +191,9 @@ public record TableModel(String key, InferenceModel model) {
         Resolved completion = columns.input(reply);
         return mapped(
                 table,
-                List.of(prompt, completion),
+                inputs(columns, List.of(prompt, completion)),
                 columns.withOutput(output, DataTypes.DoubleType),
-                new ReplyScores(prompts(columns, prompt), completion.path()));
+                new ReplyScores(prompts(prompt, parts(columns)), completion.path()));
     }
 
     /** Writes the model and its inference settings into a new folder, in float32, with an adapter merged. */
@@ -125,9 +207,9 @@ public record TableModel(String key, InferenceModel model) {
         settings.saveColumns(model.columns());
     }
 
-    private InferenceRows prompts(TableColumns columns, Resolved prompt) {
+    private InferenceRows prompts(Resolved prompt, Map<String, Resolved> parts) {
         Map<String, String> paths = new TreeMap<>();
-        parts(columns).forEach((role, part) -> paths.put(role, part.path()));
+        parts.forEach((role, part) -> paths.put(role, part.path()));
         paths.values().remove(prompt.path());
         return new InferenceRows(prompt.path(), paths, hasTemplate());
     }
@@ -145,23 +227,32 @@ public record TableModel(String key, InferenceModel model) {
         return model.spec().prompts() instanceof PromptRecipe.Chat;
     }
 
-    private Dataset<Row> mapped(
-            Dataset<Row> table, List<Resolved> inputs, StructType result, RowsWithColumns.Work work) {
+    /** The columns that hold these values and the parts of the prompt. */
+    private List<Column> inputs(TableColumns columns, List<Resolved> values) {
+        return Stream.concat(values.stream(), parts(columns).values().stream())
+                .map(value -> value.field().name())
+                .distinct()
+                .map(TableModel::column)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static Column column(String name) {
+        return functions.col("`" + name.replace("`", "``") + "`");
+    }
+
+    private Dataset<Row> mapped(Dataset<Row> table, List<Column> inputs, StructType result, RowsWithColumns.Work work) {
         model.requireLanguageModel();
         HubShipping.ship(JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext()), model.model());
-        Column[] read = Stream.concat(inputs.stream(), parts(TableColumns.of(table)).values().stream())
-                .map(Resolved::field)
-                .distinct()
-                .map(field -> functions.col("`" + field.name().replace("`", "``") + "`"))
-                .toArray(Column[]::new);
+        Column[] read = inputs.toArray(Column[]::new);
         Broadcast<Message<InferenceModel>> sent = JavaSparkContext.fromSparkContext(
                         table.sparkSession().sparkContext())
                 .broadcast(new Message<>(model));
         String name = key;
+        int width = result.size();
         return table.withColumn(name, functions.to_json(functions.struct(read)))
                 .mapPartitions(
                         (MapPartitionsFunction<Row, Row>)
-                                rows -> new RowsWithColumns(rows, sent.value().value(), name, work),
+                                rows -> new RowsWithColumns(rows, sent.value().value(), name, work, width),
                         Encoders.row(result));
     }
 }

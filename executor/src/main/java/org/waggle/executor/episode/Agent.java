@@ -20,6 +20,9 @@ public interface Agent {
      */
     Optional<Action> act(List<Observation> observations);
 
+    /** Receives a finished turn, with its observations and rewards. */
+    default void observe(Trajectory.Turn turn) {}
+
     /** Returns why {@link #act} returned nothing. */
     default Trajectory.End limit() {
         return Trajectory.End.NO_ACTION;

@@ -77,6 +77,7 @@ public final class EpisodeLoop {
             Outcome outcome = episode.step(action.get());
             observations = outcome.observations().stream().map(agent::truncated).toList();
             turns.set(turns.size() - 1, new Turn(action.get(), observations, outcome.rewards()));
+            agent.observe(turns.get(turns.size() - 1));
             if (outcome.terminated() || outcome.truncated()) {
                 return outcome.terminated() ? End.TERMINATED : End.TRUNCATED;
             }

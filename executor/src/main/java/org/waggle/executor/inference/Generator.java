@@ -80,6 +80,12 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         return sampled(problems, samples, settings, seed, session -> session);
     }
 
+    /** Episodes of problems, [problems][samples], in the order of the problems. */
+    public List<List<Completion>> play(
+            List<Problem> problems, int samples, SamplingSettings settings, Seed seed, EpisodeRunner runner) {
+        return runner.run(policy, requests(problems, samples, settings, seed), settings);
+    }
+
     /** One completion of one problem, its text handed over as it grows; the same as {@link #complete} gives. */
     public void stream(Problem problem, SamplingSettings settings, Seed seed, Consumer<String> sink) {
         List<StreamedDecoding> streamed = new ArrayList<>();
@@ -98,12 +104,16 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
             SamplingSettings settings,
             Seed seed,
             UnaryOperator<DecodingSession> around) {
+        return CollectedRollout.of(policy, requests(problems, samples, settings, seed), settings, SLOTS, around);
+    }
+
+    private List<Sampler.Request> requests(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
         List<Sampler.Request> requests = new ArrayList<>();
         for (Problem problem : problems) {
             requests.add(
                     new Sampler.Request(problem, tokens(problem, settings), 0, samples, seed.at(requests.size()), 0));
         }
-        return CollectedRollout.of(policy, requests, settings, SLOTS, around);
+        return requests;
     }
 
     private int[] tokens(Problem problem, SamplingSettings settings) {

@@ -50,10 +50,10 @@ public record Query(
         return new Query(sql, roles, extract, maxTokens, tooLong, invalid);
     }
 
-    /** A query in which {@code rollouts} is what another gives, and {@code rollout_pairs} the pairs of it. */
+    /** A query in which {@code rollouts} is what another gives, with its {@code rollout_pairs} and {@code turns}. */
     public static String over(String rollouts, String sql) {
-        return "WITH rollouts AS (%s), rollout_pairs AS (%s) SELECT * FROM (%s\n)"
-                .formatted(rollouts, RolloutPairs.SQL, sql.replaceFirst(";\\s*$", ""));
+        return "WITH rollouts AS (%s), rollout_pairs AS (%s), turns AS (%s) SELECT * FROM (%s\n)"
+                .formatted(rollouts, RolloutPairs.SQL, RolloutTurns.SQL, sql.replaceFirst(";\\s*$", ""));
     }
 
     @Override

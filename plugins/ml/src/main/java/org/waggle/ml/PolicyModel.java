@@ -19,6 +19,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
@@ -30,7 +31,8 @@ import org.waggle.driver.table.TrainedColumns;
  * A language model that generates or scores a completion for each row of a DataFrame.
  *
  * <p>A completion depends only on the prompt, the model and the seed. A second column, ending in {@code _reason},
- * explains a missing one.
+ * explains a missing one. With an {@link #environment}, each row is an episode: its last turn is the completion, and a
+ * third column, ending in {@code _episode}, has the transcript.
  */
 public final class PolicyModel extends Model<PolicyModel> implements DefaultParamsWritable {
     static final String DEFAULT_OUTPUT = "prediction";
@@ -44,6 +46,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     private final Param<String> inputCol;
     private final Param<String> replyCol;
     private final Param<String> outputCol;
+    private final Param<String> environment;
     private final DoubleParam temperature;
     private final DoubleParam topP;
     private final IntParam topK;
@@ -69,6 +72,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         inputCol = text("inputCol", "column of prompts: texts or conversations");
         replyCol = text("replyCol", "column of completions to score instead of generating; empty for none");
         outputCol = text("outputCol", "name of the new column");
+        environment = text("environment", "environment as YAML, or a run folder to use its own; empty for none");
         temperature = new DoubleParam(this, "temperature", "sampling temperature; 0 is greedy decoding");
         topP = new DoubleParam(this, "topP", "nucleus sampling threshold; 1 disables it");
         topK = new IntParam(this, "topK", "samples from the k most likely tokens; 0 disables it");
@@ -78,6 +82,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         setDefault(inputCol, TrainedColumns.DEFAULT_INPUT);
         setDefault(replyCol, "");
         setDefault(outputCol, DEFAULT_OUTPUT);
+        setDefault(environment, "");
         setDefault(temperature, 0.0);
         setDefault(topP, 1.0);
         setDefault(topK, 0);
@@ -95,7 +100,9 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return new DefaultParamsReader<>() {
             @Override
             public PolicyModel load(String path) {
-                return super.load(path).readFrom(new Storage(sc().hadoopConfiguration()), new Path(path));
+                return super.load(path)
+                        .withoutEnvironment(path)
+                        .readFrom(new Storage(sc().hadoopConfiguration()), new Path(path));
             }
         };
     }
@@ -132,6 +139,18 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     private static Path weights(Storage storage, Path stage) {
         Path nested = new Path(stage, PolicyModelWriter.FOLDER);
         return storage.exists(nested) ? nested : stage;
+    }
+
+    private PolicyModel withoutEnvironment(String path) {
+        if (!getOrDefault(environment).isEmpty()) {
+            LoggerFactory.getLogger(PolicyModel.class)
+                    .warn(
+                            "{} was saved with an environment, which is not loaded; call setEnvironment to use one",
+                            path);
+        }
+        setDefault(environment, "");
+        clear(environment);
+        return this;
     }
 
     /** Takes the weights from a saved stage, and backs them up. */
@@ -194,6 +213,14 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return outputCol;
     }
 
+    /**
+     * YAML with one environment or with the keys {@code environment} and {@code episodes}, a file of it, or a run
+     * folder; empty for single turns. {@link #load} clears it, because a model must not bring code with it.
+     */
+    public Param<String> environment() {
+        return environment;
+    }
+
     /** Sampling temperature; 0 is greedy decoding. */
     public DoubleParam temperature() {
         return temperature;
@@ -214,7 +241,10 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return minP;
     }
 
-    /** Maximum completion length in tokens: by default 256, or half a context that is no longer than that. */
+    /**
+     * Maximum completion length in tokens: by default 256, or half a context that is no longer than that. An episode
+     * has 1,024 by default, at most half the context.
+     */
     public IntParam maxTokens() {
         return maxTokens;
     }
@@ -249,6 +279,12 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     /** Sets {@link #outputCol}. */
     public PolicyModel setOutputCol(String value) {
         set(outputCol, value);
+        return this;
+    }
+
+    /** Sets {@link #environment}. */
+    public PolicyModel setEnvironment(String value) {
+        set(environment, value);
         return this;
     }
 
@@ -297,23 +333,38 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     public Dataset<Row> transformWith(TableModel model, Dataset<?> table) {
         String input = input(table.schema());
         String output = output(table.schema());
+        long draws = (Long) getOrDefault(seed);
+        if (hasEnvironment()) {
+            return model.played(
+                    table.toDF(), input, output, sampling(model.episodeTokens()), draws, getOrDefault(environment));
+        }
+        int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
         return getOrDefault(replyCol).isEmpty()
-                ? model.answered(table.toDF(), input, output, sampling(model), (Long) getOrDefault(seed))
+                ? model.answered(table.toDF(), input, output, sampling(usual), draws)
                 : model.scored(table.toDF(), input, getOrDefault(replyCol), output);
     }
 
-    private SamplingSettings sampling(TableModel model) {
-        int length = (Integer) getOrDefault(maxTokens);
+    private boolean hasEnvironment() {
+        if (!getOrDefault(environment).isEmpty() && !getOrDefault(replyCol).isEmpty()) {
+            throw RunException.input("Invalid replyCol: it cannot be combined with an environment (unset one)");
+        }
+        return !getOrDefault(environment).isEmpty();
+    }
+
+    private SamplingSettings sampling(int usualTokens) {
         return new SamplingSettings(
                 (Double) getOrDefault(temperature),
                 (Integer) getOrDefault(topK),
                 (Double) getOrDefault(topP),
                 (Double) getOrDefault(minP),
-                isSet(maxTokens) || length < model.contextLength() ? length : model.contextLength() / 2);
+                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : usualTokens);
     }
 
     @Override
     public StructType transformSchema(StructType schema) {
+        if (hasEnvironment()) {
+            return TableModel.playedSchema(schema, input(schema), output(schema));
+        }
         return getOrDefault(replyCol).isEmpty()
                 ? TableModel.answeredSchema(schema, input(schema), output(schema))
                 : TableModel.scoredSchema(schema, input(schema), getOrDefault(replyCol), output(schema));

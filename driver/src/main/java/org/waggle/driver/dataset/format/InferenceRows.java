@@ -60,16 +60,24 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
      */
     public Problem problem(JsonNode row) throws BadRow {
         JsonNode value = Values.present(row, prompt);
-        boolean isChat = value.isArray() || isConversation(value);
-        if (!isChat && parts.isEmpty() && value.isTextual()) {
+        if (!isChat(value) && parts.isEmpty() && value.isTextual()) {
             // Unlike training, inference accepts a blank prompt.
             return new Problem(value.textValue(), value.textValue(), "", Map.of());
         }
+        return new RowProblem(settings(row), hasTemplate, false).of(row);
+    }
+
+    /** Returns the task that would read a row in the same way. */
+    public RowTask settings(JsonNode row) throws BadRow {
+        boolean isChat = isChat(Values.present(row, prompt));
         Map<String, String> columns = new TreeMap<>(parts);
         columns.keySet().removeIf(role -> isChat ? RowTask.extendsText(role) : role.equals(RowTask.TOOLS));
         columns.put(isChat ? RowTask.MESSAGES : RowTask.PROMPT, prompt);
-        Table settings = new Table(
+        return new Table(
                 "rows", "", columns, Map.of(), new HeldOut.Share(0), Integer.MAX_VALUE, Unfit.REFUSE, Unfit.REFUSE);
-        return new RowProblem(settings, hasTemplate, false).of(row);
+    }
+
+    private static boolean isChat(JsonNode value) {
+        return value.isArray() || isConversation(value);
     }
 }

@@ -24,20 +24,27 @@ import org.waggle.executor.task.RowTask;
  * @param decoder reads the simplified columns
  * @param schema the Spark schema of the exact values, as JSON
  */
-record TypedRow(RowDecoder decoder, String schema) implements RowDecoder {
-    private static final String VALUES = "waggle_values";
+public record TypedRow(RowDecoder decoder, String schema) implements RowDecoder {
+    /** Name of {@link #column}. */
+    public static final String VALUES = "waggle_values";
+
     private static final String MICROSECONDS = "yyyy-MM-dd'T'HH:mm:ss.SSSSSS";
 
     static TypedRow of(RowDecoder decoder, StructType table) {
+        return new TypedRow(decoder, schema(table));
+    }
+
+    /** Returns the schema of the values in {@link #column}, as JSON. */
+    public static String schema(StructType table) {
         // Comments and other metadata would be repeated in every row.
         StructField[] fields = fields(table)
                 .map(field -> DataTypes.createStructField(field.name(), field.dataType(), true))
                 .toArray(StructField[]::new);
-        return new TypedRow(decoder, new StructType(fields).json());
+        return new StructType(fields).json();
     }
 
     /** Returns the column that {@link #typed} reads. */
-    static Column column(StructType table) {
+    public static Column column(StructType table) {
         Column[] columns =
                 fields(table).map(field -> col(Source.quoted(field.name()))).toArray(Column[]::new);
         return to_json(
@@ -63,9 +70,14 @@ record TypedRow(RowDecoder decoder, String schema) implements RowDecoder {
 
     @Override
     public ObjectNode typed(Row row) {
+        return typed(schema, row.getAs(VALUES));
+    }
+
+    /** Returns {@link RowDecoder#typed} for a schema and a value of {@link #column}. */
+    public static ObjectNode typed(String schema, String values) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .putRawValue("schema", new RawValue(schema))
-                .putRawValue("values", new RawValue(row.<String>getAs(VALUES)));
+                .putRawValue("values", new RawValue(values));
     }
 }

@@ -80,6 +80,10 @@ public record Consumers(
         return new Consumers(List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards));
     }
 
+    Consumers withTypedRows() {
+        return new Consumers(phases, train, heldOut, true, true);
+    }
+
     /** For rows that the rewards do not receive as they are. */
     Consumers withoutRewards() {
         return new Consumers(

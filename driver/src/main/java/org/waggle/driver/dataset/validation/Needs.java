@@ -14,6 +14,7 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.score.WhereAnswered;
@@ -67,6 +68,11 @@ public record Needs(
     /** What a phase needs of its own task. */
     public static Needs of(Recipe recipe, PhaseRecipe phase) {
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
+    }
+
+    /** Returns these needs with those of an environment, which may take all columns. */
+    public Needs with(Environment environment) {
+        return environment.takesSourceColumns() ? readBy(consumers.withTypedRows()) : this;
     }
 
     private Needs beside(@Nullable Task other) {

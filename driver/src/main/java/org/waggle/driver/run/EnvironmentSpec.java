@@ -1,0 +1,91 @@
+package org.waggle.driver.run;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.RecipeKeys;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.RunFolders;
+
+/**
+ * An environment that the user names for use outside a training run.
+ *
+ * @param run the run that it comes from, whose stored code and tables it uses
+ */
+public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run) {
+    /**
+     * Reads an environment.
+     *
+     * @param name of the argument, for messages
+     * @param spec a run folder, a YAML file or inline YAML: one environment, or a recipe's keys
+     * @throws RunException if it is invalid, or has no environment
+     */
+    public static EnvironmentSpec read(RunSurroundings around, String name, String spec, List<String> overrides) {
+        ComponentRegistry components = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+        RunFolders runs = new RunFolders(around.storage());
+        if (isPath(spec) && runs.isRun(spec)) {
+            if (typeOfRun(runs, spec).isEmpty()) {
+                throw missing(spec);
+            }
+            return new EnvironmentSpec(
+                    new RecipeReader(components).environment(spec + "/recipe.yaml", runs.recipe(spec), overrides),
+                    Optional.of(runs.open(spec)));
+        }
+        String source = isFile(spec) ? spec : name;
+        EnvironmentRecipe read = new RecipeReader(components, around)
+                .environment(source, isFile(spec) ? text(around.storage(), spec) : spec, overrides);
+        if (read.environment() instanceof Environment.None) {
+            throw missing(source);
+        }
+        return new EnvironmentSpec(read, Optional.empty());
+    }
+
+    private static RunException missing(String source) {
+        return RunException.input("Missing value: environment of %s (episodes need one)", source);
+    }
+
+    /** Returns the type of a run's environment, if it has one, without loading it. */
+    public static Optional<String> typeOfRun(RunFolders runs, String run) {
+        return Optional.ofNullable(
+                        RecipeKeys.of(run + "/recipe.yaml", runs.recipe(run)).get("environment.type"))
+                .filter(type -> !type.equals("none"));
+    }
+
+    /** Returns whether a spec names a YAML file. */
+    public static boolean isFile(String spec) {
+        return isPath(spec) && (spec.endsWith(".yaml") || spec.endsWith(".yml") || spec.endsWith(".json"));
+    }
+
+    /** Hadoop's paths reject most inline YAML. */
+    private static boolean isPath(String spec) {
+        return spec.matches("[a-z][a-z0-9+.-]*:/.*|[^{:\\n]+");
+    }
+
+    private static String text(Storage storage, String file) {
+        Path path = storage.qualified(file);
+        if (!storage.exists(path)) {
+            throw RunException.input("Cannot read %s: there is no such file", file);
+        }
+        return new String(storage.read(path), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the same limits and run for what the environment has become. */
+    public EnvironmentSpec with(Environment other) {
+        return new EnvironmentSpec(new EnvironmentRecipe(other, recipe.episodes(), recipe.engine()), run);
+    }
+
+    /** Returns it bound to its code and tables, ready to run while {@code spark} is open. */
+    public EpisodeRunner runner(LazySpark spark) {
+        return EpisodeRunner.of(spark.withTables(recipe, run));
+    }
+}

@@ -1,0 +1,81 @@
+package org.waggle.driver.run;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+
+/** Spark and a temporary folder, for a command that may need neither. Closing it stops one and deletes the other. */
+public final class LazySpark implements AutoCloseable {
+    private final Supplier<JavaSparkContext> starter;
+    private final Consumer<String> log;
+    private @Nullable JavaSparkContext context;
+    private @Nullable TemporaryData temporary;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param starter called at most once
+     * @param log receives a line for each table that is copied
+     */
+    public LazySpark(Supplier<JavaSparkContext> starter, Consumer<String> log) {
+        this.starter = starter;
+        this.log = log;
+    }
+
+    /** Returns the context, starting Spark on first use. */
+    public JavaSparkContext context() {
+        if (context == null) {
+            context = starter.get();
+        }
+        return context;
+    }
+
+    /** Returns a temporary folder that executors can read; it does not exist yet. */
+    public Path folder(String name) {
+        if (temporary == null) {
+            temporary = TemporaryData.on(new Storage(context().hadoopConfiguration()));
+        }
+        return new Path(temporary.folder(), name);
+    }
+
+    /**
+     * Returns a recipe or a part of one, bound to copies of the Spark tables that it reads.
+     *
+     * @param run whose copies are preferred
+     */
+    public <T> T withTables(T recipe, Optional<RunFolder> run) {
+        return TableSnapshots.areNeeded(recipe) ? tables(run).bind(recipe) : recipe;
+    }
+
+    /** Returns snapshots in the temporary folder. */
+    TableSnapshots tables(Optional<RunFolder> run) {
+        return new TableSnapshots(context(), folder("tables"), run.map(RunFolder::tables), log);
+    }
+
+    /** Instead of {@link #close}, for results that are computed later: deletes the folder when the JVM exits. */
+    public void deleteOnExit() {
+        if (temporary != null) {
+            temporary.deleteOnExit();
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (temporary != null) {
+                temporary.close();
+            }
+        } finally {
+            if (context != null) {
+                context.close();
+            }
+        }
+    }
+}

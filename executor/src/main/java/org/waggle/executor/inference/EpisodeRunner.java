@@ -1,0 +1,100 @@
+package org.waggle.executor.inference;
+
+import java.io.Serializable;
+import java.util.List;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.EpisodeRecipe;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Sampler;
+import org.waggle.executor.episode.Episodes;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.CollectedRollout;
+import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.tokenizer.ChatTemplate;
+
+/**
+ * Runs episodes outside a training run, with the sampler that training uses.
+ *
+ * @param environment bound to its code and data
+ */
+public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limits) implements Serializable {
+    private static final int MAX_TOKENS = 1024;
+    /** Each open episode has a thread, and a slot that is sized for the longest prompt allowed. */
+    private static final int MAX_SLOTS = 32;
+
+    /** Returns the runner of an environment that has been bound. */
+    public static EpisodeRunner of(EnvironmentRecipe recipe) {
+        String name = "environment " + recipe.environment().getClass().getSimpleName();
+        return new EpisodeRunner(
+                new Guarded<>(name, recipe.environment(), recipe.engine().componentTimeoutSeconds()),
+                recipe.episodes());
+    }
+
+    /** Returns the default limit on all turns and observations of an episode together. */
+    public static int defaultMaxTokens(ModelSpec model) {
+        return Math.min(MAX_TOKENS, model.shape().maxPositions() / 2);
+    }
+
+    /**
+     * Validates that a model can take part in episodes.
+     *
+     * @throws RunException if it has no chat template
+     */
+    public static void requireChatTemplate(ModelSpec model) {
+        if (ChatTemplate.of(model.files()).isEmpty()) {
+            throw RunException.input(
+                    "Cannot run episodes: the model has no chat template to separate their turns (use an instruct"
+                            + " model, or add %s to its folder)",
+                    ChatTemplate.FILE);
+        }
+    }
+
+    /**
+     * Validates that a model can run episodes with these settings.
+     *
+     * @throws RunException if the model has no chat template, or no room for a prompt
+     */
+    public void validate(ModelSpec model, SamplingSettings settings) {
+        requireChatTemplate(model);
+        int positions = model.shape().maxPositions();
+        Check.that(
+                settings.maxTokens() < positions,
+                "max-tokens",
+                settings.maxTokens(),
+                "must be less than %d, the model's context length".formatted(positions));
+    }
+
+    /** Returns the sampler of a model's episodes, after {@link #validate}. */
+    public GroupSampler sampler(ModelSpec model, SamplingSettings settings) {
+        validate(model, settings);
+        return new Episodes(environment, limits, settings, MAX_SLOTS);
+    }
+
+    /** Returns the episodes, [requests][samples]. A failed one has {@link Completion#EPISODE_FAILURE}. */
+    public List<List<Completion>> run(OpenPolicy policy, List<Sampler.Request> requests, SamplingSettings settings) {
+        GroupSampler sampler = sampler(policy.spec(), settings);
+        int episodes = requests.stream().mapToInt(Sampler.Request::samples).sum();
+        if (episodes == 0) {
+            return List.of();
+        }
+        List<Group> empty = requests.stream()
+                .map(request ->
+                        new Group(new GroupId(1, 0, 0), request.problem(), request.prompt(), 0, settings, List.of()))
+                .toList();
+        int length = sampler.longestPrompt(policy.spec(), requests) + settings.maxTokens();
+        try (DecodingSession session = policy.decoding(Math.min(MAX_SLOTS, episodes), length)) {
+            return sampler.sample(policy.spec(), new CollectedRollout(requests, session), empty).stream()
+                    .map(Group::completions)
+                    .toList();
+        }
+    }
+}
