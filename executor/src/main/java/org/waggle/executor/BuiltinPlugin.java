@@ -5,6 +5,7 @@ import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Plugin;
@@ -35,6 +36,7 @@ import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.episode.JavaEnvironment;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
 import org.waggle.executor.evaluator.ContaminationAudit;
@@ -77,9 +79,11 @@ import org.waggle.executor.reward.Numeric;
 import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
+import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
 import org.waggle.executor.reward.external.PythonReward;
+import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.reward.math.MathAnswer;
 import org.waggle.executor.sampler.PlainSampler;
@@ -96,6 +100,7 @@ import org.waggle.executor.selector.None;
 import org.waggle.executor.selector.PolicyFiltration;
 import org.waggle.executor.selector.RejectionSampling;
 import org.waggle.executor.task.Addition;
+import org.waggle.executor.task.Blank;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.DirectedTask;
@@ -111,6 +116,9 @@ public final class BuiltinPlugin implements Plugin {
         tasks(registry);
         judge(registry);
         objectives(registry);
+        registry.add(Environment.class, "trl", TrlEnvironment.class)
+                .add(Environment.class, "gym", GymEnvironment.class);
+        registry.add(Environment.class, "java", JavaEnvironment.class);
         registry.add(Allocator.class, "fixed", Fixed.class)
                 .add(Allocator.class, "dynamic-sampling", DynamicSampling.class)
                 .add(Allocator.class, "adaptive-sampling", AdaptiveSampling.class)
@@ -205,6 +213,7 @@ public final class BuiltinPlugin implements Plugin {
     private static void tasks(ComponentRegistry registry) {
         registry.add(Task.class, "addition", Addition.class)
                 .add(Task.class, "random-calculation", RandomCalculation.class)
+                .add(Task.class, "blank", Blank.class)
                 .add(Task.class, "dataset", Dataset.class)
                 .add(Task.class, "directional", DirectedTask.class)
                 .add(Task.class, "table", Table.class)

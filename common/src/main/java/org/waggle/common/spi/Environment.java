@@ -22,6 +22,12 @@ public interface Environment extends Component {
      */
     Episode open(Problem problem, Seed group, int sample);
 
+    /**
+     * Loads and validates what all episodes share, before each batch of them. An exception here stops the run even
+     * where failed episodes are dropped.
+     */
+    default void prepare() {}
+
     /** Returns false if it enforces its own time limits, instead of {@code engine.component-timeout-seconds}. */
     default boolean hasTimeLimit() {
         return true;

@@ -3,18 +3,28 @@ package org.waggle.driver.phase;
 import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.sampler.PlainSampler;
 
 /** Finds the settings of an RL phase that do not work with the recipe's environment. */
 record EnvironmentLimits(Reinforcement phase, Recipe recipe) {
     List<String> contradictions() {
         List<String> found = new ArrayList<>();
+        if (!recipe.hasEnvironment()
+                && !phase.allocator().environment(recipe.environment()).equals(recipe.environment())) {
+            found.add("Missing value: environment (the allocator of phase %s needs one)".formatted(phase.name()));
+        }
         if (!recipe.hasEnvironment() || phase.sampling().isEmpty()) {
             return found;
         }
         if (!(phase.sampler() instanceof PlainSampler)) {
             found.add("Invalid phases.%s.sampler: it samples single turns (must be plain with an environment)"
                     .formatted(phase.name()));
+        }
+        if (recipe.environment() instanceof TrlEnvironment trl
+                && trl.maxToolCallingIterations() >= recipe.episodes().maxTurns()) {
+            found.add("Invalid environment.max-tool-calling-iterations: %d (must be less than episodes.max-turns, %d)"
+                    .formatted(trl.maxToolCallingIterations(), recipe.episodes().maxTurns()));
         }
         if (phase.allocator().usesGradientNorms(0)) {
             found.add(

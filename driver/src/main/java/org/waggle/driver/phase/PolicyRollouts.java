@@ -24,6 +24,7 @@ final class PolicyRollouts implements Rollouts {
                 (requests, round) -> rounds.scored(
                         decisions.step(),
                         judges,
-                        () -> rolloutStage.run(rounds.workers(), requests, policies, rounds.notes(round))));
+                        () -> rolloutStage.run(
+                                rounds.workers(decisions.step()), requests, policies, rounds.notes(round))));
     }
 }

@@ -8,8 +8,10 @@ import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.RolloutStage;
 import org.waggle.driver.stage.RunContext;
@@ -18,6 +20,7 @@ import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.executor.gradient.CriticValues;
 import org.waggle.executor.gradient.GradientNorms;
 import org.waggle.executor.gradient.TrainerScores;
+import org.waggle.executor.reward.external.PythonEnvironment;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.score.ScoreWorker;
@@ -96,13 +99,23 @@ final class RolloutRounds {
     }
 
     /** Returns how each node samples, [nodes]. */
-    List<RolloutWorker> workers() {
+    List<RolloutWorker> workers(Step step) {
         return context.each(node -> new RolloutWorker(
                 context.task(node),
                 Split.TRAIN,
-                context.sampler(context.guarded("sampler", phase.sampler(), phase)),
+                context.sampler(
+                        context.guarded("sampler", phase.sampler(), phase),
+                        environment -> phase.allocator().environment(withRewards(environment, node, step))),
                 context.seed(node),
                 context.seed().at("rollout"),
                 context.engine().slots()));
+    }
+
+    private Environment withRewards(Environment environment, int node, Step step) {
+        NodeRecipe recipe = context.nodeRecipes().get(node);
+        return PythonEnvironment.withRewards(
+                environment,
+                context.code().training(recipe, step),
+                recipe.task().optionalColumns());
     }
 }

@@ -29,7 +29,6 @@ final class ServedRollouts implements Rollouts {
     private final Fleet fleet;
     private final RolloutStage rolloutStage;
     private final RolloutRounds rounds;
-    private final RolloutWorker worker;
     private @Nullable PendingBatch pending;
 
     /** The rollout stage of one round. */
@@ -44,7 +43,6 @@ final class ServedRollouts implements Rollouts {
         this.fleet = fleet;
         this.rolloutStage = new RolloutStage(context);
         this.rounds = new RolloutRounds(phase, context);
-        this.worker = rounds.workers().get(0);
     }
 
     @Override
@@ -57,7 +55,7 @@ final class ServedRollouts implements Rollouts {
                     judges,
                     version,
                     (requests, servers, round) ->
-                            rolloutStage.served(worker, requests, servers, policies, rounds.notes(round)));
+                            rolloutStage.served(worker(step), requests, servers, policies, rounds.notes(round)));
         }
         Scored scored = pending == null ? unannotated(decisions, judges, version) : pending.take();
         pending = null;
@@ -74,6 +72,10 @@ final class ServedRollouts implements Rollouts {
         return pending;
     }
 
+    private RolloutWorker worker(Step step) {
+        return rounds.workers(step).get(0);
+    }
+
     private Publication publish(Step step, Policies policies) {
         context.describe(step.stage("publish"));
         Publication version =
@@ -84,7 +86,8 @@ final class ServedRollouts implements Rollouts {
 
     /** The servers load the next version while this batch is in use, so Spark must not try to recompute it. */
     private Scored unannotated(NodeDecisions decisions, List<ScoreWorker> judges, Publication version) {
-        Sampling sampling = (requests, servers, round) -> rolloutStage.served(worker, requests, servers);
+        Sampling sampling =
+                (requests, servers, round) -> rolloutStage.served(worker(decisions.step()), requests, servers);
         return sample(decisions, judges, version, sampling).withoutLineage(context.storage());
     }
 

@@ -12,7 +12,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.executor.reward.external.PythonCode;
-import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.external.PythonComponent;
 
 /** The Python code in a run's folder. Like the data, it is copied once, and the run never reads the original again. */
 record StoredCode(Storage storage, RunFolder folder) {
@@ -39,7 +39,8 @@ record StoredCode(Storage storage, RunFolder folder) {
         return files(recipe).collect(Collectors.toMap(file -> file, this::read));
     }
 
-    private PythonCode read(String file) {
+    /** Returns the stored copy of a file if there is one, else the original. */
+    PythonCode read(String file) {
         Path path = path(file);
         return storage.exists(path)
                 ? PythonCode.checked(storage.read(path), Storage.shown(path))
@@ -58,8 +59,8 @@ record StoredCode(Storage storage, RunFolder folder) {
     }
 
     private static Stream<String> files(Recipe recipe) {
-        return Components.find(recipe, TrlReward.class).stream()
-                .map(TrlReward::file)
+        return Components.find(recipe, PythonComponent.class).stream()
+                .map(PythonComponent::file)
                 .distinct();
     }
 

@@ -3,6 +3,7 @@ package org.waggle.driver.stage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -15,12 +16,14 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.spark.Message;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.evaluator.AskedTask;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.reward.external.PythonEnvironment;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.sampler.PlainSampler;
@@ -83,19 +86,22 @@ public final class EvaluationStage {
     private List<Measured> measure(int step, String name, Evaluator evaluator, Policies policies) {
         Seed seed = context.seed().at("evaluation").at(name);
         int timeout = context.engine().componentTimeoutSeconds();
+        SortedMap<String, Reward> rewards = context.code().evaluation(context.recipe(), step);
+        Set<String> columns = context.recipe().task().optionalColumns();
         RolloutWorker roller = new RolloutWorker(
                 context.task().with(new AskedTask(context.recipe().task(), evaluator)),
                 Split.HELD_OUT,
                 context.sampler(
-                        new Guarded<>("sampler of evaluator " + name, new PlainSampler(evaluator.sampling()), timeout)),
+                        new Guarded<>("sampler of evaluator " + name, new PlainSampler(evaluator.sampling()), timeout),
+                        environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
                 context.seed(),
                 seed,
                 context.engine().slots());
         ChannelWorker channels = new ChannelWorker(
-                context.code().evaluation(context.recipe(), step),
+                rewards,
                 timeout,
                 context.recipe().failedRewards(),
-                StepContext.single(seed).with(context.recipe().task().optionalColumns()));
+                StepContext.single(seed).with(columns));
         return fold(
                 rolloutStage.run(
                         context.each(node -> roller),

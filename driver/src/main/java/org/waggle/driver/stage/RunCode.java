@@ -16,11 +16,13 @@ import org.waggle.common.spi.Reward;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.reward.external.PythonComponent;
+import org.waggle.executor.reward.external.PythonEnvironment;
 import org.waggle.executor.reward.external.PythonProgram;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
 
-/** Broadcasts a run's Python code, and binds its rewards to that code and to the current step. */
+/** Broadcasts a run's Python code, and binds its rewards and environment to that code and to the current step. */
 public final class RunCode implements AutoCloseable {
     private final String run = UUID.randomUUID().toString();
     private final Map<String, Broadcast<byte[]>> archives = new TreeMap<>();
@@ -55,7 +57,8 @@ public final class RunCode implements AutoCloseable {
 
     /** Returns a recipe's environment, bound to the run's code. */
     Environment environment(Recipe recipe) {
-        return recipe.environment();
+        return (Environment) Components.replace(
+                recipe.environment(), PythonEnvironment.class, python -> python.bind(program(python)));
     }
 
     private SortedMap<String, Reward> bind(Map<String, Reward> rewards, Supplier<TrainerState> state) {
@@ -65,10 +68,10 @@ public final class RunCode implements AutoCloseable {
         return bound;
     }
 
-    private PythonProgram program(TrlReward reward) {
-        Broadcast<byte[]> archive = Objects.requireNonNull(archives.get(reward.file()), reward.file());
-        String python = reward.executable().isBlank() ? sparkPython : reward.executable();
-        return new PythonProgram(run, reward.file(), python, () -> new PythonCode(archive.value()));
+    private PythonProgram program(PythonComponent component) {
+        Broadcast<byte[]> archive = Objects.requireNonNull(archives.get(component.file()), component.file());
+        String python = component.executable().isBlank() ? sparkPython : component.executable();
+        return new PythonProgram(run, component.file(), python, () -> new PythonCode(archive.value()));
     }
 
     @Override

@@ -47,6 +47,10 @@ public record Episodes(
 
     @Override
     public List<Group> sample(ModelSpec model, CollectedRollout rollout, List<Group> groups) {
+        environment.askPatiently("before the first episode", it -> {
+            it.prepare();
+            return true;
+        });
         List<Sampler.Request> requests = rollout.requests();
         EpisodeBatch batch =
                 new EpisodeBatch(rollout.generator(), TokenizerCache.prompts(model), longestPrompt(model, requests));

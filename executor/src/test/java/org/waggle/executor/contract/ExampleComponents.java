@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Environment;
 import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.BatchMean;
 import org.waggle.executor.advantage.ConstantBaseline;
@@ -31,6 +32,7 @@ import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.Shaping;
 import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.episode.JavaEnvironment;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
 import org.waggle.executor.evaluator.ContaminationAudit;
@@ -74,10 +76,12 @@ import org.waggle.executor.reward.Numeric;
 import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
+import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
 import org.waggle.executor.reward.external.OwnReward;
 import org.waggle.executor.reward.external.PythonReward;
+import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.reward.math.MathAnswer;
 import org.waggle.executor.selector.AboveThreshold;
@@ -97,6 +101,7 @@ import org.waggle.executor.swarm.TopReward;
 import org.waggle.executor.swarm.Uniform;
 import org.waggle.executor.swarm.UniformUnfiltered;
 import org.waggle.executor.task.Addition;
+import org.waggle.executor.task.Blank;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
@@ -149,6 +154,9 @@ final class ExampleComponents {
                     Unfit.DROP,
                     Unfit.DROP),
             new RecipeTask(),
+            new Blank(32),
+            new TrlEnvironment("tools.py", List.of("lookup"), "Shop", 3, true, "", 5),
+            new GymEnvironment("game.py", "Game", true, false, "", 5),
             new HeldOut.Rows("sales.tests", ""),
             new HeldOut.Files("data"),
             new Decontamination.None(),
@@ -163,6 +171,7 @@ final class ExampleComponents {
             new Inverted(new ExactMatch()),
             new RandomReward(0.5),
             new JavaReward(OwnReward.class.getName()),
+            new JavaEnvironment(Environment.None.class.getName()),
             new Length(2, 3, 4),
             new Finished(),
             new OfReference(new ExactMatch(), "answer"),

@@ -45,7 +45,9 @@ public abstract class TaskContract {
         for (long i = 0; i < few(task, Split.TRAIN); i++) {
             Problem problem = task.problem(SEED, Split.TRAIN, i);
             assertThat(problem.id()).isNotBlank();
-            assertThat(task.demonstration(problem, new Seed(7))).isNotBlank();
+            if (task.hasDemonstrations()) {
+                assertThat(task.demonstration(problem, new Seed(7))).isNotBlank();
+            }
             assertThat(prompts.merge(problem.id(), problem.prompt(), (old, same) -> old))
                     .isEqualTo(problem.prompt());
         }

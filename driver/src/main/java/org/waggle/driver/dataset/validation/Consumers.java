@@ -14,6 +14,7 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.executor.reward.external.PythonEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.score.WhereAnswered;
 
@@ -25,12 +26,18 @@ import org.waggle.executor.score.WhereAnswered;
  * @param heldOut what reads the held-out split
  * @param takeSourceColumns whether a reward receives all columns of a row
  * @param takeTypedRows whether a reward receives them with their exact types, as TRL functions do
+ * @param identifyByRow whether an environment builds the problem from the row, so rows with equal prompts may differ
  */
 public record Consumers(
-        List<PhaseRecipe> phases, OfSplit train, OfSplit heldOut, boolean takeSourceColumns, boolean takeTypedRows)
+        List<PhaseRecipe> phases,
+        OfSplit train,
+        OfSplit heldOut,
+        boolean takeSourceColumns,
+        boolean takeTypedRows,
+        boolean identifyByRow)
         implements Serializable {
     /** Nothing reads the problems as they are. */
-    public static final Consumers NONE = new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false);
+    public static final Consumers NONE = new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false);
 
     /**
      * What reads one split.
@@ -70,18 +77,20 @@ public record Consumers(
                 train,
                 heldOut,
                 takesRows || everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
-                takesRows || everywhere.stream().anyMatch(TrlReward::isIn));
+                takesRows || everywhere.stream().anyMatch(TrlReward::isIn),
+                recipe.environment() instanceof PythonEnvironment python
+                        && !python.factory().isEmpty());
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }
 
     static Consumers of(Map<String, Reward> rewards) {
         OfSplit scored = new OfSplit(WhereAnswered.wrap(rewards), 0);
-        return new Consumers(List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards));
+        return new Consumers(List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false);
     }
 
     Consumers withTypedRows() {
-        return new Consumers(phases, train, heldOut, true, true);
+        return new Consumers(phases, train, heldOut, true, true, identifyByRow);
     }
 
     /** For rows that the rewards do not receive as they are. */
@@ -91,7 +100,8 @@ public record Consumers(
                 new OfSplit(new TreeMap<>(), train.sampledTokens),
                 new OfSplit(new TreeMap<>(), heldOut.sampledTokens),
                 takeSourceColumns,
-                takeTypedRows);
+                takeTypedRows,
+                identifyByRow);
     }
 
     private static boolean anyTakesSourceColumns(Map<String, Reward> rewards) {

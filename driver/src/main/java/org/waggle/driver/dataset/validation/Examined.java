@@ -65,13 +65,12 @@ public final class Examined {
 
     /** A problem; its fate is its split, as far as a row alone can tell. */
     public static Row problem(Problem problem, boolean heldOut, int buckets) {
-        return problem(problem, new TreeSet<>(), heldOut ? Fate.HELD_OUT : Fate.TRAIN, buckets);
+        return problem(problem, question(problem), new TreeSet<>(), heldOut ? Fate.HELD_OUT : Fate.TRAIN, buckets);
     }
 
     /** A problem of a row that has no value in some columns. */
-    public static Row problem(Problem problem, SortedSet<String> absent, Fate fate, int buckets) {
+    public static Row problem(Problem problem, Fingerprint question, SortedSet<String> absent, Fate fate, int buckets) {
         String extra = ExtraText.of(problem.extra());
-        Fingerprint question = question(problem);
         Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
         return RowFactory.create(
                 fate.name(),

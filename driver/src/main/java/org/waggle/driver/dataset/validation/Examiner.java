@@ -17,6 +17,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.format.NoPreference;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -29,6 +30,7 @@ import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Unfit;
+import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
  * Looks at each row by itself: makes its problem, counts its tokens, and says whether it is held out.
@@ -85,13 +87,19 @@ public record Examiner(
         boolean hasTemplate = model == null || readsConversations(model.value().value());
         Problem problem = new ReservedValues(settings, needs)
                 .added(row, typed, new RowProblem(settings, hasTemplate, needs.reply()).of(row), hasTemplate);
-        boolean isHeldOut = isHeldOut(problem);
+        Fingerprint question = Examined.question(problem);
+        if (needs.consumers().identifyByRow()) {
+            question = Fingerprint.of(question.name() + problem.extra().get(ReservedExtra.COLUMNS));
+            problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
+        }
+        boolean isHeldOut = isHeldOut(question);
         String excess;
         try {
             SortedSet<String> absent = new RowNeeds(settings, needs).check(row, problem, isHeldOut);
             excess = model == null ? "" : excess(model.value().value(), problem, isHeldOut);
             if (excess.isEmpty()) {
-                return Examined.problem(problem, absent, isHeldOut ? Fate.HELD_OUT : trainingFate(problem), buckets);
+                return Examined.problem(
+                        problem, question, absent, isHeldOut ? Fate.HELD_OUT : trainingFate(problem), buckets);
             }
         } catch (RunException e) {
             if (e.kind() != FailureKind.INPUT) {
@@ -137,9 +145,7 @@ public record Examiner(
                         .formatted(tokens, context);
     }
 
-    private boolean isHeldOut(Problem problem) {
-        return heldOut
-                || (settings.heldOut() instanceof HeldOut.Share part
-                        && Examined.question(problem).share() < part.share());
+    private boolean isHeldOut(Fingerprint question) {
+        return heldOut || (settings.heldOut() instanceof HeldOut.Share part && question.share() < part.share());
     }
 }

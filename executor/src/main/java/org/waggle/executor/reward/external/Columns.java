@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** A group as rewards outside of this JVM see it: {@code prompts}, {@code completions}, and a list for each column. */
@@ -48,12 +49,30 @@ final class Columns {
 
     /** Returns the dataset's own columns with their JSON types, each repeated for every completion. */
     static ObjectNode typed(Group group) {
+        return typed(group.problem(), group.size());
+    }
+
+    private static ObjectNode typed(Problem problem, int size) {
         ObjectNode columns = JsonNodeFactory.instance.objectNode();
-        ReservedExtra.json(group.problem(), ReservedExtra.COLUMNS)
+        ReservedExtra.json(problem, ReservedExtra.COLUMNS)
                 .properties()
                 .forEach(column ->
-                        columns.putArray(column.getKey()).addAll(Collections.nCopies(group.size(), column.getValue())));
+                        columns.putArray(column.getKey()).addAll(Collections.nCopies(size, column.getValue())));
         return columns;
+    }
+
+    /** Returns a problem's columns in the parts of a reward's request, as lists of one value. */
+    static ObjectNode row(Problem problem) {
+        ObjectNode row = JsonNodeFactory.instance.objectNode();
+        row.put("row", problem.extra().getOrDefault(ReservedExtra.ROW, "{}"));
+        ObjectNode text = row.putObject("text");
+        problem.extra().entrySet().stream()
+                .filter(column -> !ReservedExtra.KEYS.contains(column.getKey()))
+                .forEach(column -> text.putArray(column.getKey()).add(column.getValue()));
+        if (!problem.answer().isEmpty()) {
+            text.putArray(ANSWER).add(problem.answer());
+        }
+        return row.set("typed", typed(problem, 1));
     }
 
     private static void fill(

@@ -8,8 +8,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
@@ -25,6 +29,7 @@ final class PythonCalls {
     private volatile @Nullable PythonProcess process;
     private final Map<String, Boolean> asyncFunctions = new ConcurrentHashMap<>();
     private final Object turn = new Object();
+    private final ReadWriteLock episodes = new ReentrantReadWriteLock(true);
     private final AtomicInteger inFlight = new AtomicInteger();
     private volatile long lastUsedNanos = System.nanoTime();
 
@@ -70,7 +75,7 @@ final class PythonCalls {
             } finally {
                 // The abandoned call would block all later ones.
                 if (Thread.currentThread().isInterrupted()) {
-                    Optional.ofNullable(process).ifPresent(current -> end(current, new InterruptedException()));
+                    Optional.ofNullable(process).ifPresent(current -> current.end(new InterruptedException()));
                 }
             }
         }
@@ -100,7 +105,7 @@ final class PythonCalls {
         try {
             return current.send(request).get(timeoutSeconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            end(current, e);
+            current.end(e);
             throw RunException.input(
                     "Cannot call %s: it took longer than %d s (timeout-seconds)%s",
                     function, timeoutSeconds, current.lastErrors());
@@ -111,15 +116,31 @@ final class PythonCalls {
             // Read before the kill, which closes the stream.
             String errors = current.lastErrors();
             String cause = errors.isEmpty() ? current.exitCode() : errors;
-            end(current, e);
+            current.end(e);
             throw RunException.input("Cannot call %s: its process ended%s", function, cause);
         }
     }
 
-    /** The next call starts another process. */
-    private static void end(PythonProcess current, Exception cause) {
-        current.fail(cause);
-        current.kill();
+    /** Runs an episode's requests alongside those of other episodes. */
+    <R> R shared(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        return holding(episodes.readLock(), start, requests);
+    }
+
+    /** Runs an episode's requests while no other episode has any. */
+    <R> R exclusive(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        return holding(episodes.writeLock(), start, requests);
+    }
+
+    private <R> R holding(Lock lock, Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        inFlight.incrementAndGet();
+        lock.lock();
+        try {
+            return requests.apply(running(start));
+        } finally {
+            lock.unlock();
+            lastUsedNanos = System.nanoTime();
+            inFlight.decrementAndGet();
+        }
     }
 
     private synchronized PythonProcess running(Supplier<PythonProcess> start) {

@@ -31,10 +31,13 @@ import org.waggle.common.storage.Json;
 /**
  * The user's Python code as a run stores it and executors receive it. Nothing here runs or unpickles it.
  *
- * @param archive a zip file of {@code manifest.json}, the user's sources, and {@code function.pkl} for a pickled
- *     callable
+ * @param archive a zip file of {@code manifest.json}, the user's sources, and {@code function.pkl} for pickled
+ *     callables
  */
 public record PythonCode(byte[] archive) implements Serializable {
+    /** Matches the files that {@link #read} accepts. */
+    static final String FILE = "[^\\x00]*\\.(py|pkl|zip)";
+
     private static final String MANIFEST = "manifest.json";
     private static final String EXECUTABLE = "executable";
     private static final String ROOTS = "roots";
@@ -53,10 +56,9 @@ public record PythonCode(byte[] archive) implements Serializable {
             }
             return file.endsWith(".pkl") ? ofPickle(content) : ofSource(path);
         } catch (NoSuchFileException e) {
-            throw RunException.input("Cannot read the reward function's file %s: no such file", path);
+            throw RunException.input("Cannot read the Python file %s: no such file", path);
         } catch (IOException e) {
-            throw RunException.input(
-                    "Cannot read the reward function's file %s: %s", path, String.valueOf(e.getMessage()));
+            throw RunException.input("Cannot read the Python file %s: %s", path, String.valueOf(e.getMessage()));
         }
     }
 
@@ -75,6 +77,11 @@ public record PythonCode(byte[] archive) implements Serializable {
             throw RunException.input(
                     "Cannot read %s: it is corrupt, or not code that a run stored (restore the file)", file);
         }
+    }
+
+    /** Returns the suffix that names a file in messages; a pickle's temporary name would mean nothing to the user. */
+    static String origin(String file) {
+        return file.endsWith(".pkl") ? "" : " of " + file;
     }
 
     private static PythonCode ofSource(Path file) throws IOException {

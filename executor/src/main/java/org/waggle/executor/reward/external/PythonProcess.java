@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.Writer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,19 @@ final class PythonProcess {
     private static final int KEPT_LINES = 3;
     private static final int KEPT_CHARACTERS = 300;
 
+    /** The modules of the package {@code waggle_worker}, each after those that it imports. */
+    private static final List<String> MODULES = List.of(
+            "errors",
+            "user_code",
+            "columns",
+            "threads",
+            "randomness",
+            "rewards",
+            "schemas",
+            "environments",
+            "episodes",
+            "server");
+
     private final Process process;
     private final Writer requests;
     private final BufferedReader replies;
@@ -36,20 +50,21 @@ final class PythonProcess {
     private final Deque<String> errors = new ArrayDeque<>();
 
     private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+    private final Map<String, Future<String>> sentOnce = new ConcurrentHashMap<>();
     private final AtomicLong sent = new AtomicLong();
     private volatile @Nullable Exception failure;
 
     /** A write blocks while the worker is busy, which must not block a caller past its time limit. */
     private final ExecutorService writer = Background.pool("waggle-python-stdin", 1);
 
-    private PythonProcess(Process process, String firstLine) {
+    private PythonProcess(Process process, String firstLines) {
         this.process = process;
         this.requests = process.outputWriter(UTF_8);
         this.replies = process.inputReader(UTF_8);
         this.listener = new Thread(this::listen, "waggle-python-stderr");
         listener.setDaemon(true);
         listener.start();
-        writer.execute(() -> write(firstLine));
+        writer.execute(() -> write(firstLines));
         Thread reader = new Thread(this::read, "waggle-python-stdout");
         reader.setDaemon(true);
         reader.start();
@@ -64,20 +79,23 @@ final class PythonProcess {
      */
     static PythonProcess start(String function, ProcessBuilder python, Map<String, String> code) {
         try {
-            python.command().addAll(List.of("-u", "-c", script()));
-            return new PythonProcess(python.start(), Json.line(code));
+            python.command().addAll(List.of("-u", "-c", source("worker.py")));
+            Map<String, String> modules = new LinkedHashMap<>();
+            for (String module : MODULES) {
+                modules.put("waggle_worker." + module, source("waggle_worker/" + module + ".py"));
+            }
+            return new PythonProcess(python.start(), Json.line(modules) + "\n" + Json.line(code));
         } catch (IOException e) {
             throw new RunException(
                     FailureKind.RESOURCE,
-                    "Cannot start Python for %s: %s (see the reward's key executable)"
-                            .formatted(function, e.getMessage()),
+                    "Cannot start Python for %s: %s (see its key executable)".formatted(function, e.getMessage()),
                     e);
         }
     }
 
-    private static String script() throws IOException {
-        try (InputStream in = PythonProcess.class.getResourceAsStream("worker.py")) {
-            return new String(Objects.requireNonNull(in, "worker.py").readAllBytes(), UTF_8);
+    private static String source(String name) throws IOException {
+        try (InputStream in = PythonProcess.class.getResourceAsStream(name)) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
         }
     }
 
@@ -92,6 +110,18 @@ final class PythonProcess {
         pending.put(number, response);
         writer.execute(() -> write(number + " " + request));
         return response;
+    }
+
+    /** Sends a request unless it was sent before, and returns the same response either way. */
+    Future<String> sendOnce(String request) {
+        return sentOnce.computeIfAbsent(request, this::send);
+    }
+
+    /** Sends a request whose response nobody waits for. */
+    synchronized void post(String request) {
+        if (failure == null) {
+            writer.execute(() -> write("0 " + request));
+        }
     }
 
     private void write(String line) {
@@ -120,10 +150,16 @@ final class PythonProcess {
     }
 
     /** Fails all pending and later requests. */
-    synchronized void fail(Exception cause) {
+    private synchronized void fail(Exception cause) {
         failure = cause;
         pending.values().forEach(response -> response.completeExceptionally(cause));
         writer.shutdown();
+    }
+
+    /** Fails all requests and kills the process. */
+    void end(Exception cause) {
+        fail(cause);
+        kill();
     }
 
     boolean isAlive() {
@@ -145,7 +181,7 @@ final class PythonProcess {
         return process.waitFor(1, TimeUnit.SECONDS) ? " with exit code " + process.exitValue() : "";
     }
 
-    void kill() {
+    private void kill() {
         // Workers of a process pool would outlive it.
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,18 @@ public record PythonProgram(String run, String file, String executable, CodeSour
         PythonCode fetch();
     }
 
+    /** Returns a component's code outside a run, for which each executor reads the file. */
+    static PythonProgram ofFile(PythonComponent component) {
+        String file = component.file();
+        return new PythonProgram("", file, component.executable(), () -> PythonCode.read(file));
+    }
+
+    /** Returns code that the driver has read outside a run. Other code under the same name gets another worker. */
+    public static PythonProgram of(PythonComponent component, PythonCode code) {
+        String version = component.file() + "#" + UUID.nameUUIDFromBytes(code.archive());
+        return new PythonProgram("", version, component.executable(), () -> code);
+    }
+
     /** Stops this JVM's workers of a run. */
     public static void stopAll(String run) {
         PythonCalls.stopAll(run);
@@ -30,6 +43,10 @@ public record PythonProgram(String run, String file, String executable, CodeSour
     /** Returns this JVM's worker. */
     PythonCalls calls() {
         return PythonCalls.of(run, List.of(file, executable));
+    }
+
+    boolean sharesWorkerWith(PythonProgram other) {
+        return run.equals(other.run) && file.equals(other.file) && executable.equals(other.executable);
     }
 
     /** Starts a worker process; messages name the function. */

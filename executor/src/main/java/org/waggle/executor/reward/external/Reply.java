@@ -37,6 +37,24 @@ final class Reply {
                 .toArray());
     }
 
+    /**
+     * Parses a Python worker's response.
+     *
+     * @throws RunException with the user's traceback if it is an error
+     */
+    static JsonNode checked(String from, String text) {
+        JsonNode response = json(from, text);
+        if (response.has("error")) {
+            String message = "The %s failed: %s\n%s"
+                    .formatted(
+                            from,
+                            response.path("error").asText(),
+                            response.path("traceback").asText());
+            throw RunException.input("%s", message.strip());
+        }
+        return response;
+    }
+
     static JsonNode json(String from, String text) {
         try {
             return MAPPER.readTree(text);

@@ -1,23 +1,19 @@
 package org.waggle.executor.reward.external;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.StreamSupport;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
-import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
-import org.waggle.common.failure.FailureKind;
-import org.waggle.common.failure.RunException;
+import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
@@ -42,33 +38,77 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
 
     @Override
     public Scores score(Group group, StepContext context) {
-        ObjectNode request = request(group, context);
-        JsonNode response = isAsync() ? sendConcurrently("trl-async", request) : send("trl", request);
+        List<JsonNode> stored = group.completions().stream()
+                .map(completion -> completion.extra().get(resultKey()))
+                .filter(Objects::nonNull)
+                .map(result -> Reply.json(reward.toString(), result))
+                .toList();
+        List<JsonNode> results = stored.size() == group.size()
+                ? stored
+                : results(request(group, context.seed(), context.optionalColumns()));
         return new Scores(
-                IntStream.range(0, group.size())
-                        .mapToDouble(i -> response.path("scores").path(i).asDouble(Double.NaN))
+                results.stream()
+                        .mapToDouble(result -> result.path("score").asDouble(Double.NaN))
                         .toArray(),
                 new double[group.size()][0],
-                IntStream.range(0, group.size())
-                        .mapToObj(i -> remark(response, i))
-                        .toList());
+                results.stream().map(TrlCall::remark).toList());
     }
 
-    private boolean isAsync() {
+    /**
+     * Calls the function with the instances of a group's episodes, which this JVM's worker must still hold.
+     *
+     * @return for each completion, the entry of its {@code extra} that {@link #score} will return the result from
+     */
+    List<Map<String, String>> precomputed(Group group, Seed seed, Set<String> optionalColumns, List<Long> episodes) {
+        return results(request(group, seed, optionalColumns).set("episodes", Json.tree(episodes))).stream()
+                .map(result -> Map.of(resultKey(), result.toString()))
+                .toList();
+    }
+
+    private String resultKey() {
+        return "result:%s:%08x".formatted(reward.function(), reward.file().hashCode());
+    }
+
+    /** Returns whether the function is a coroutine function; the first call loads it. */
+    boolean isAsync() {
         return program.calls()
                 .isAsync(
                         reward.function(),
                         () -> send("inspect", JSON.objectNode()).path("async").asBoolean());
     }
 
+    /** Returns each completion's score and logged columns. The metrics of a call travel with its first completion. */
+    private List<JsonNode> results(ObjectNode request) {
+        JsonNode response = isAsync() ? sendConcurrently("trl-async", request) : send("trl", request);
+        return IntStream.range(0, response.path("scores").size())
+                .mapToObj(index -> result(response, index))
+                .toList();
+    }
+
+    private static JsonNode result(JsonNode response, int index) {
+        ObjectNode result =
+                JSON.objectNode().set("score", response.path("scores").get(index));
+        ObjectNode columns = result.putObject("columns");
+        response.path("columns").properties().stream()
+                .filter(column -> column.getValue().hasNonNull(index))
+                .forEach(
+                        column -> columns.set(column.getKey(), column.getValue().get(index)));
+        return index == 0 ? result.set("metrics", response.path("metrics")) : result;
+    }
+
     private JsonNode send(String convention, ObjectNode request) {
-        return parsed(program.calls()
-                .call(reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
+        return Reply.checked(
+                reward.toString(),
+                program.calls()
+                        .call(reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
     }
 
     private JsonNode sendConcurrently(String convention, ObjectNode request) {
-        return parsed(program.calls()
-                .callConcurrently(reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
+        return Reply.checked(
+                reward.toString(),
+                program.calls()
+                        .callConcurrently(
+                                reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
     }
 
     private PythonProcess start() {
@@ -81,22 +121,9 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
                 .toString();
     }
 
-    private JsonNode parsed(String line) {
-        JsonNode response = Reply.json(reward.toString(), line);
-        if (response.has("error")) {
-            String message = "The %s failed: %s\n%s"
-                    .formatted(
-                            reward,
-                            response.path("error").asText(),
-                            response.path("traceback").asText());
-            throw new RunException(FailureKind.INPUT, message.strip());
-        }
-        return response;
-    }
-
-    private ObjectNode request(Group group, StepContext context) {
-        ObjectNode text = Columns.of(group, context.optionalColumns());
-        if (group.problem().answer().isEmpty() && !context.optionalColumns().contains(ANSWER)) {
+    private ObjectNode request(Group group, Seed seed, Set<String> optionalColumns) {
+        ObjectNode text = Columns.of(group, optionalColumns);
+        if (group.problem().answer().isEmpty() && !optionalColumns.contains(ANSWER)) {
             text.remove(ANSWER);
         }
         int firstSample = group.completions().stream()
@@ -104,66 +131,28 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
                 .findFirst()
                 .orElse(0);
         ObjectNode request = JSON.objectNode()
-                .put("seed", context.seed().at(firstSample).bits())
+                .put("seed", seed.at(firstSample).bits())
                 // As text, so that decimals keep all their digits.
                 .put("row", group.problem().extra().getOrDefault(ReservedExtra.ROW, "{}"));
         request.set("text", text);
         request.set("typed", Columns.typed(group));
-        request.set("arguments", arguments(group));
+        request.set("arguments", TrlArguments.of(group));
         request.set("state", Json.tree(state));
         return request;
     }
 
-    private static ObjectNode arguments(Group group) {
-        Problem problem = group.problem();
-        boolean isChat = ReservedExtra.json(problem, ReservedExtra.ROW)
-                .path("conversational")
-                .asBoolean(!problem.chat().isEmpty());
-        ObjectNode arguments = JSON.objectNode();
-        arguments
-                .putArray("prompts")
-                .addAll(Collections.nCopies(
-                        group.size(), isChat ? messages(problem) : JSON.textNode(problem.prompt())));
-        ArrayNode completions = arguments.putArray("completions");
-        ArrayNode ids = arguments.putArray("completion_ids");
-        for (Completion completion : group.completions()) {
-            completions.add(isChat ? oneMessage("assistant", completion.text()) : JSON.textNode(completion.text()));
-            ids.add(Json.tree(completion.tokens()));
-        }
-        return arguments;
-    }
-
-    private static JsonNode messages(Problem problem) {
-        try {
-            return problem.chat().isEmpty()
-                    ? oneMessage("user", problem.prompt())
-                    : Json.parse(problem.chat().json()).path("messages");
-        } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read the chat of problem %s: %s", problem.id(), e.getOriginalMessage());
-        }
-    }
-
-    private static JsonNode oneMessage(String role, String content) {
-        return JSON.arrayNode().add(JSON.objectNode().put("role", role).put("content", content));
-    }
-
-    /** The metrics of a call travel with its first completion. */
-    private static Remark remark(JsonNode response, int index) {
+    private static Remark remark(JsonNode result) {
         Map<String, String> columns = new TreeMap<>();
-        response.path("columns").properties().stream()
-                .filter(column -> column.getValue().hasNonNull(index))
-                .forEach(column -> columns.put(
-                        column.getKey(), column.getValue().get(index).asText()));
+        result.path("columns")
+                .properties()
+                .forEach(
+                        column -> columns.put(column.getKey(), column.getValue().asText()));
         Map<String, List<Double>> metrics = new TreeMap<>();
-        if (index == 0) {
-            response.path("metrics")
-                    .properties()
-                    .forEach(metric -> metrics.put(
-                            metric.getKey(),
-                            StreamSupport.stream(metric.getValue().spliterator(), false)
-                                    .map(JsonNode::asDouble)
-                                    .toList()));
-        }
-        return new Remark("", "", response.path("scores").hasNonNull(index), columns, metrics);
+        result.path("metrics")
+                .properties()
+                .forEach(metric -> metrics.put(
+                        metric.getKey(),
+                        Json.elements(metric.getValue()).map(JsonNode::asDouble).toList()));
+        return new Remark("", "", result.hasNonNull("score"), columns, metrics);
     }
 }

@@ -29,10 +29,10 @@ public record TrlReward(
 
         @Default("600") @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds)
-        implements Reward {
+        implements Reward, PythonComponent {
     /** Validates the settings without reading the file. */
     public TrlReward {
-        Check.that(file.matches("[^\\x00]*\\.(py|pkl|zip)"), "file", file, "must be a .py file");
+        Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");
         Check.that(function.matches("(?U)\\w+"), "function", function, "must be the name of a function");
         Check.that(timeoutSeconds >= 1, "timeout-seconds", timeoutSeconds, "must be >= 1");
     }
@@ -58,7 +58,7 @@ public record TrlReward(
     }
 
     private Reward fromFile() {
-        return bind(new PythonProgram("", file, executable, () -> PythonCode.read(file)), TrainerState.NONE);
+        return bind(PythonProgram.ofFile(this), TrainerState.NONE);
     }
 
     @Override
@@ -78,6 +78,6 @@ public record TrlReward(
 
     @Override
     public String toString() {
-        return "reward function " + function + (file.endsWith(".pkl") ? "" : " of " + file);
+        return "reward function " + function + PythonCode.origin(file);
     }
 }

@@ -31,36 +31,36 @@ class PythonRewardTest {
     @BeforeAll
     static void write() throws IOException {
         file = Files.writeString(folder.resolve("rewards.py"), """
-                import os, sys, time
+            import os, sys, time
 
-                calls = 0
+            calls = 0
 
-                def equal(prompts, completions, answer, level, **columns):
-                    print("not a reply")
-                    assert prompts == ["1+1="] * len(completions) and set(level) == {"easy"}
-                    return [1.0 if c == a else 0 for c, a in zip(completions, answer)]
+            def equal(prompts, completions, answer, level, **columns):
+                print("not a reply")
+                assert prompts == ["1+1="] * len(completions) and set(level) == {"easy"}
+                return [1.0 if c == a else 0 for c, a in zip(completions, answer)]
 
-                def number(completions, **columns):
-                    return [float(c) for c in completions]
+            def number(completions, **columns):
+                return [float(c) for c in completions]
 
-                def counted(completions, **columns):
-                    global calls
-                    calls += 1
-                    if completions[0] == "die":
-                        sys.stderr.write("out of luck\\n")
-                        sys.stderr.flush()
-                        os._exit(3)
-                    if completions[0] == "sleep":
-                        time.sleep(60)
-                    return [calls]
+            def counted(completions, **columns):
+                global calls
+                calls += 1
+                if completions[0] == "die":
+                    sys.stderr.write("out of luck\\n")
+                    sys.stderr.flush()
+                    os._exit(3)
+                if completions[0] == "sleep":
+                    time.sleep(60)
+                return [calls]
 
-                def kinds(completions, answer, tests, level="any", **columns):
-                    assert answer == [None] * len(completions) and level == "any"
-                    return [0.5 if t is None else 1 for t in tests]
+            def kinds(completions, answer, tests, level="any", **columns):
+                assert answer == [None] * len(completions) and level == "any"
+                return [0.5 if t is None else 1 for t in tests]
 
-                def nothing(completions, **columns):
-                    return [None]
-                """);
+            def nothing(completions, **columns):
+                return [None]
+            """);
     }
 
     private static PythonReward reward(String function) {
@@ -87,33 +87,33 @@ class PythonRewardTest {
     @CsvSource({"pooled.py, spawn", "my-reward.py, spawn", "json.py, fork", "my.reward.py, fork"})
     void theFileIsAModuleThatDataclassesAndProcessPoolsFind(String name, String start) throws IOException {
         PythonReward reward = written(name, """
-                from __future__ import annotations
-                import dataclasses, multiprocessing, sys
+            from __future__ import annotations
+            import dataclasses, multiprocessing, sys
 
-                @dataclasses.dataclass
-                class Settings:
-                    bonus: float = 0.5
+            @dataclasses.dataclass
+            class Settings:
+                bonus: float = 0.5
 
-                def one(text):
-                    return len(text) + Settings().bonus
+            def one(text):
+                return len(text) + Settings().bonus
 
-                def reward(completions):
-                    assert sys.stdin.read() == ""
-                    with multiprocessing.get_context("%s").Pool(1) as pool:
-                        return pool.map(one, completions)
-                """.formatted(start));
+            def reward(completions):
+                assert sys.stdin.read() == ""
+                with multiprocessing.get_context("%s").Pool(1) as pool:
+                    return pool.map(one, completions)
+            """.formatted(start));
 
         assertThat(scores(reward, "a", "abc")).containsExactly(1.5, 3.5);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
-            def reward(completions, **c): return [c["nums"] == [[3, 4]] and c["target"] == [12] and c["note"] == [None]]
-            def reward(answer, level, **c): return [answer == ["12"] and level == ["3"] and "source-columns" not in c]
-            def reward(prompts, completions, answer, level): return [1]
-            async def reward(completions, *, target): return [target == [12]]
-            import functools; f = lambda prompts, completions, answer, level: [1]; reward = functools.wraps(f)(lambda **c: f(**c))
-            """)
+        def reward(completions, **c): return [c["nums"] == [[3, 4]] and c["target"] == [12] and c["note"] == [None]]
+        def reward(answer, level, **c): return [answer == ["12"] and level == ["3"] and "source-columns" not in c]
+        def reward(prompts, completions, answer, level): return [1]
+        async def reward(completions, *, target): return [target == [12]]
+        import functools; f = lambda prompts, completions, answer, level: [1]; reward = functools.wraps(f)(lambda **c: f(**c))
+        """)
     void namedColumnsStayTextAndOthersArriveTypedIfTheSignatureTakesThem(String source) throws IOException {
         String row = "{\"nums\": [3, 4], \"target\": 12, \"answer\": 12, \"level\": 3, \"note\": null}";
         Problem problem = new Problem("p", "Make 12.", "12", Map.of("level", "3", ReservedExtra.COLUMNS, row));
@@ -177,7 +177,7 @@ class PythonRewardTest {
         assertThatThrownBy(() -> scores(new PythonReward("f.py", "f", "no-such-python", 1), "x"))
                 .isInstanceOf(RunException.class)
                 .hasMessageStartingWith("Cannot start Python for function f of f.py: Cannot run program")
-                .hasMessageEndingWith("(see the reward's key executable)");
+                .hasMessageEndingWith("(see its key executable)");
     }
 
     @Test

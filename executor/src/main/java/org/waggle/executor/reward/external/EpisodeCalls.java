@@ -1,0 +1,122 @@
+package org.waggle.executor.reward.external;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+
+/**
+ * Sends an environment's requests to the worker that all its episodes in this JVM share. A call that hangs is abandoned
+ * while the others go on. If the worker dies or freezes, any call may be the cause, so each is repeated alone.
+ */
+record EpisodeCalls(PythonEnvironment spec, PythonProgram program) {
+    /** Imports may take much longer than a call. */
+    private static final int LOAD_SECONDS = 600;
+
+    /** A worker that takes longer to abandon a call is frozen, as when native code holds Python's global lock. */
+    private static final int ABANDON_SECONDS = 5;
+
+    /** The worker died or was killed during a call. */
+    private static final class WorkerLost extends RuntimeException {
+        WorkerLost(String message) {
+            super(message);
+        }
+    }
+
+    /** Returns a request of one of the worker's conventions. */
+    static ObjectNode request(String convention) {
+        return JsonNodeFactory.instance.objectNode().put("convention", convention);
+    }
+
+    /** Returns a request that names the environment. */
+    ObjectNode withEnvironment(String convention) {
+        return request(convention).put("environment", spec.settings().toString());
+    }
+
+    /** Runs requests in the worker. They may run twice, the second time in a new worker. */
+    <R> R run(Function<PythonProcess, R> requests) {
+        PythonCalls calls = program.calls();
+        try {
+            return spec.threads() ? calls.shared(this::start, requests) : alone(requests);
+        } catch (WorkerLost e) {
+            return alone(requests);
+        }
+    }
+
+    private <R> R alone(Function<PythonProcess, R> requests) {
+        try {
+            return program.calls().exclusive(this::start, requests);
+        } catch (WorkerLost e) {
+            throw RunException.input("%s", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private PythonProcess start() {
+        return program.start(spec.toString());
+    }
+
+    /** Loads and validates the environment, once in each worker. */
+    JsonNode define(PythonProcess process) {
+        int seconds = Math.max(LOAD_SECONDS, spec.timeoutSeconds());
+        try {
+            return response(process, process.sendOnce(withEnvironment("define").toString()), "loading", seconds);
+        } catch (TimeoutException e) {
+            process.end(e);
+            throw RunException.input("Cannot load the %s: it took longer than %d s", spec, seconds);
+        }
+    }
+
+    /**
+     * Returns the response to a request of an episode.
+     *
+     * @param what names the call in messages
+     */
+    JsonNode call(PythonProcess process, long episode, ObjectNode request, String what) {
+        try {
+            return response(
+                    process, process.send(request.put("episode", episode).toString()), what, spec.timeoutSeconds());
+        } catch (TimeoutException e) {
+            String message = "The %s failed: %s took longer than %d s (timeout-seconds)"
+                    .formatted(spec, what, spec.timeoutSeconds());
+            String stack = abandon(process, episode, message);
+            throw RunException.input(
+                    "%s", stack.isEmpty() ? message : message + "\nTraceback (most recent call last):\n" + stack);
+        }
+    }
+
+    /** Returns where the call hangs, if that is known. */
+    private String abandon(PythonProcess process, long episode, String message) {
+        try {
+            Future<String> abandoned =
+                    process.send(request("abandon").put("episode", episode).toString());
+            return response(process, abandoned, "a call that had timed out", ABANDON_SECONDS)
+                    .path("stack")
+                    .asText();
+        } catch (TimeoutException e) {
+            process.end(e);
+            throw new WorkerLost(message);
+        }
+    }
+
+    private JsonNode response(PythonProcess process, Future<String> response, String what, int seconds)
+            throws TimeoutException {
+        try {
+            try {
+                return Reply.checked(spec.toString(), response.get(seconds, TimeUnit.SECONDS));
+            } catch (ExecutionException e) {
+                String exitCode = process.exitCode();
+                process.end(e);
+                throw new WorkerLost("The %s failed: its process ended%s during %s".formatted(spec, exitCode, what));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RunException(FailureKind.INTERNAL, "Cannot call the %s: interrupted".formatted(spec), e);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package org.waggle.executor.reward.external;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Outcome;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.ToolCall;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Episode;
+import org.waggle.common.storage.Json;
+
+/** An episode in a Python worker. If the worker is lost, the episode is restored by repeating its calls in the next. */
+final class PythonEpisode implements Episode {
+    private static final AtomicLong IDS = new AtomicLong();
+
+    private final long id = IDS.incrementAndGet();
+    private final EpisodeCalls calls;
+    private final Seed group;
+    private final Seed own;
+    private final boolean isKeptForRewards;
+    private final List<Exchange> history = new ArrayList<>();
+    private @Nullable PythonProcess worker;
+    private Chat opening = Chat.NONE;
+    private int turns;
+    private boolean isFinished;
+    private boolean isReusable;
+
+    private record Exchange(ObjectNode request, String what, JsonNode response) {}
+
+    private PythonEpisode(EpisodeCalls calls, Seed group, int sample, boolean isKeptForRewards) {
+        this.calls = calls;
+        this.group = group;
+        this.own = group.at(sample);
+        this.isKeptForRewards = isKeptForRewards;
+    }
+
+    /**
+     * Resets an instance with the group's seed.
+     *
+     * @param isKeptForRewards whether a finished episode keeps its instance until {@link #release}
+     */
+    static PythonEpisode open(EpisodeCalls calls, Problem problem, Seed group, int sample, boolean isKeptForRewards) {
+        PythonEpisode episode = new PythonEpisode(calls, group, sample, isKeptForRewards);
+        try {
+            episode.reset(problem);
+            return episode;
+        } catch (RunException e) {
+            episode.release();
+            throw e;
+        }
+    }
+
+    private void reset(Problem problem) {
+        ObjectNode request = calls.withEnvironment("open").put("seed", group.bits());
+        request.setAll(Columns.row(problem));
+        request.set("prompt", TrlArguments.prompt(problem));
+        JsonNode response = send(request, "reset");
+        opening = Chats.appended(
+                Chats.of(problem),
+                response.path("separator").asText(),
+                response.path("text").asText());
+        if (!response.path("tools").isEmpty()) {
+            opening = Chats.withTools(
+                    opening,
+                    Json.elements(response.path("tools"))
+                            .map(JsonNode::toString)
+                            .toList());
+        }
+    }
+
+    @Override
+    public Chat opening() {
+        return opening;
+    }
+
+    @Override
+    public Outcome step(Action action) {
+        ObjectNode request =
+                EpisodeCalls.request("step").put("seed", own.at(turns++).bits()).put("text", action.answer());
+        request.set("calls", Json.tree(action.calls()));
+        String names = action.calls().stream().map(ToolCall::name).distinct().collect(Collectors.joining(", "));
+        JsonNode response = send(request, names.isEmpty() ? "step" : "the call of " + names);
+        if (calls.spec().factory().isEmpty()) {
+            // Functions alone have no state to restore.
+            history.remove(history.size() - 1);
+        }
+        try {
+            return Json.as(response, Outcome.class);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Cannot read the worker's response " + response, e);
+        }
+    }
+
+    @Override
+    public Map<String, Double> finish() {
+        Map<String, Double> rewards = new TreeMap<>();
+        send(EpisodeCalls.request("finish").put("seed", own.at("finish").bits()), "get_reward")
+                .properties()
+                .forEach(
+                        reward -> rewards.put(reward.getKey(), reward.getValue().asDouble()));
+        isFinished = true;
+        return rewards;
+    }
+
+    private JsonNode send(ObjectNode request, String what) {
+        isReusable = false;
+        JsonNode response = calls.run(process -> calls.call(process, idIn(process), request, what));
+        history.add(new Exchange(request, what, response));
+        isReusable = true;
+        return response;
+    }
+
+    /** Returns the episode's id in a worker, after restoring it there if necessary. */
+    long idIn(PythonProcess process) {
+        if (!process.equals(worker)) {
+            worker = process;
+            calls.define(process);
+            history.forEach(earlier -> repeat(process, earlier));
+        }
+        return id;
+    }
+
+    private void repeat(PythonProcess process, Exchange earlier) {
+        if (!calls.call(process, id, earlier.request(), earlier.what()).equals(earlier.response())) {
+            throw RunException.input(
+                    "The %s failed: its process ended, and the episode cannot be restored because %s now has another"
+                            + " result",
+                    calls.spec(), earlier.what());
+        }
+    }
+
+    Seed groupSeed() {
+        return group;
+    }
+
+    @Override
+    public void close() {
+        if (!isFinished || !isKeptForRewards) {
+            release();
+        }
+    }
+
+    /** Returns the instance to its pool. Later requests follow this one, so it needs no response. */
+    void release() {
+        if (worker != null) {
+            worker.post(EpisodeCalls.request("close")
+                    .put("episode", id)
+                    .put("reusable", isReusable)
+                    .toString());
+            worker = null;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package org.waggle.executor.reward.external;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+import org.waggle.common.storage.Json;
+
+/**
+ * The {@code tools} and {@code environment_factory} of TRL's {@code GRPOTrainer}. Unlike there, episodes run
+ * concurrently, and the calls of one turn run in their order even if some are async.
+ */
+@Doc("Python tools or an environment class written for TRL's GRPOTrainer. The run stores the code.")
+public record TrlEnvironment(
+        @Doc("A .py file on the driver, or a .zip from a run's reward-code folder. The Python API writes a .pkl.")
+        String file,
+
+        @Default("[]") @Doc("Names of functions in the file, each with type hints and a Google-style docstring.")
+        List<String> tools,
+
+        @Default("''")
+        @Doc("Name of a class or function that creates an instance, or of a dict of these by the column environment.")
+        String factory,
+
+        @Default("0") @Doc("Turns whose tool calls are run, fewer than episodes.max-turns; 0 runs those of every turn.")
+        int maxToolCallingIterations,
+
+        @Default("true") @Doc("Give each episode a thread; false runs all calls in turn on Python's main thread.")
+        boolean threads,
+
+        @Default("''")
+        @Doc("The Python interpreter; if empty, spark.pyspark.python, PYSPARK_PYTHON, the driver's Python or python3.")
+        String executable,
+
+        @Default("120") @Doc("Time limit in seconds of reset, of one turn's tool calls, and of get_reward.")
+        int timeoutSeconds)
+        implements PythonEnvironment {
+    /** Validates the settings without reading the file. */
+    public TrlEnvironment {
+        Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");
+        Check.that(
+                !tools.isEmpty() || !factory.isEmpty(), "tools", tools, "must name a function unless factory is set");
+        Check.that(
+                maxToolCallingIterations >= 0, "max-tool-calling-iterations", maxToolCallingIterations, "must be >= 0");
+        Check.that(timeoutSeconds >= 1, "timeout-seconds", timeoutSeconds, "must be >= 1");
+        tools = List.copyOf(tools);
+    }
+
+    @Override
+    public ObjectNode settings() {
+        return ((ObjectNode) Json.tree(this)).put("type", "trl");
+    }
+
+    @Override
+    public String toString() {
+        String name = factory.isEmpty() ? "with the tools " + String.join(", ", tools) : factory;
+        return "environment " + name + PythonCode.origin(file);
+    }
+}

@@ -1,0 +1,1 @@
+"""The modules that worker.py loads. PythonProcess.java lists them."""

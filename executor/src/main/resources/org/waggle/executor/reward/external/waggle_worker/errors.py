@@ -1,0 +1,38 @@
+"""Turns exceptions into responses."""
+
+from __future__ import annotations
+
+import os
+import sys
+import traceback
+from types import FrameType
+from typing import Any
+
+MACHINERY = ("waggle_worker", "asyncio", "concurrent", "importlib", "threading")
+
+
+class UsageError(Exception):
+    """A mistake that is reported without a traceback."""
+
+
+def is_machinery(frame: FrameType) -> bool:
+    """Returns whether a frame belongs to what calls the user's code."""
+    return str(frame.f_globals.get("__name__")).partition(".")[0] in MACHINERY
+
+
+def error_response(failure: BaseException) -> dict[str, Any]:
+    """Returns a one-line summary, and the traceback from the user's first frame on."""
+    if isinstance(failure, UsageError):
+        return {"error": str(failure)}
+    start = failure.__traceback__
+    while start and is_machinery(start.tb_frame):
+        start = start.tb_next
+    frames = traceback.extract_tb(start)
+    summary = next(line for line in traceback.format_exception_only(type(failure), failure) if not line.startswith(" ")).strip()
+    if frames:
+        summary += f" ({os.path.basename(frames[-1].filename)} line {frames[-1].lineno})"
+    if isinstance(failure, ModuleNotFoundError):
+        summary += f"; install it for {sys.executable} on every executor"
+    if not frames and not isinstance(failure, SyntaxError):
+        return {"error": summary}
+    return {"error": summary, "traceback": "".join(traceback.format_exception(type(failure), failure, start)).rstrip()}

@@ -1,0 +1,133 @@
+"""Calls reward functions."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import inspect
+import json
+import math
+import random
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from waggle_worker.columns import accepted, columns_of
+from waggle_worker.errors import UsageError
+from waggle_worker.threads import MAIN
+
+
+def call_with_text(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    """Calls a reward of `type: python`. Text columns take precedence over typed ones of the same name."""
+    try:
+        typed = accepted(inspect.signature(function), request["typed"])
+        keywords = accepted(inspect.signature(function, follow_wrapped=False), {**typed, **request["text"]})
+    except ValueError:  # Compiled functions may have no signature.
+        keywords = request["text"]
+    return {"scores": [None if score is None else float(score) for score in MAIN.wait(function(**keywords))]}
+
+
+@dataclasses.dataclass
+class TrainerState:
+    """The fields of transformers.TrainerState that have a meaning here."""
+
+    global_step: int
+    max_steps: int
+    epoch: float
+    num_train_epochs: int
+    is_local_process_zero: bool = True
+    is_world_process_zero: bool = True
+
+
+class Logs:
+    """Collects what one call passes to log_metric and log_extra."""
+
+    def __init__(self) -> None:
+        self.metrics: dict[str, list[float]] = {}
+        self.columns: dict[str, list[str | None]] = {}
+
+    def log_metric(self, name: str, value: float) -> None:
+        if math.isfinite(value):
+            self.metrics.setdefault(str(name), []).append(float(value))
+
+    def log_extra(self, column: str, values: Iterable[Any]) -> None:
+        texts = (value if value is None or isinstance(value, str) else json.dumps(value, default=plain) for value in values)
+        self.columns.setdefault(str(column), []).extend(texts)
+
+
+def plain(value: Any) -> Any:
+    return value.tolist() if hasattr(value, "tolist") else str(value)
+
+
+def trl_keywords(function: Callable[..., Any], request: dict[str, Any], logs: Logs) -> dict[str, Any]:
+    """Returns the arguments that GRPOTrainer passes, less those that the function does not take."""
+    columns = columns_of(request, len(request["arguments"]["completions"]))
+    keywords = {name: values for name, values in columns.items() if name not in ("prompt", "completion")}
+    keywords.update(
+        request["arguments"], trainer_state=TrainerState(**request["state"]), log_metric=logs.log_metric, log_extra=logs.log_extra
+    )
+    try:
+        signature = inspect.signature(function, follow_wrapped=False)
+    except ValueError:  # Compiled functions may have no signature.
+        return keywords
+    for name, parameter in signature.parameters.items():
+        is_keyword = parameter.kind in (parameter.POSITIONAL_OR_KEYWORD, parameter.KEYWORD_ONLY)
+        if is_keyword and parameter.default is parameter.empty and name not in keywords:
+            if name == "environments":
+                raise UsageError(
+                    "its parameter 'environments' needs an environment with a factory; in a recipe, both must name the same file"
+                )
+            if name not in request["text"]:
+                raise UsageError(f"its parameter '{name}' is not a column of the data; available: {', '.join(sorted(keywords))}")
+            keywords[name] = request["text"][name]
+    return accepted(signature, keywords)
+
+
+def trl_score(value: Any) -> float | None:
+    if value is None:
+        return None
+    if not hasattr(value, "__float__"):
+        raise UsageError(f"it returned {value!r:.80} as a reward, which must be a number or None")
+    return None if math.isnan(value) else float(value)
+
+
+def call_as_trl(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    """Calls a reward of `type: trl`."""
+    logs = Logs()
+    return trl_response(MAIN.wait(seeded_call(function, request, logs)), request, logs)
+
+
+async def await_as_trl(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    logs = Logs()
+    return trl_response(await seeded_call(function, request, logs), request, logs)
+
+
+def seeded_call(function: Callable[..., Any], request: dict[str, Any], logs: Logs) -> Any:
+    random.seed(request["seed"])
+    if "numpy" in sys.modules:
+        sys.modules["numpy"].random.seed(request["seed"] % 2**32)
+    return function(**trl_keywords(function, request, logs))
+
+
+def trl_response(result: Any, request: dict[str, Any], logs: Logs) -> dict[str, Any]:
+    size = len(request["arguments"]["completions"])
+    if isinstance(result, (str, Mapping)) or not isinstance(result, Iterable):
+        raise UsageError(f"it returned {result!r:.80}, but must return a list with one reward for each completion")
+    scores = [trl_score(value) for value in result]
+    if len(scores) != size:
+        raise UsageError(f"it returned {len(scores)} rewards for {size} completions")
+    for column, values in logs.columns.items():
+        if len(values) != size:
+            raise UsageError(f"it passed {len(values)} values to log_extra('{column}') for {size} completions")
+    return {"scores": scores, "metrics": logs.metrics, "columns": logs.columns}
+
+
+def inspected(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    while isinstance(function, functools.partial):
+        function = function.func
+    if not callable(function):
+        raise UsageError(f"it is a {type(function).__name__}, not a function")
+    return {"async": inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)}
+
+
+CONVENTIONS: dict[str, Any] = {"python": call_with_text, "trl": call_as_trl, "trl-async": await_as_trl, "inspect": inspected}

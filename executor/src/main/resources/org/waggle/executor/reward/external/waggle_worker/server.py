@@ -1,0 +1,94 @@
+"""Reads one JSON request a line and writes one JSON response a line.
+
+The first line describes the code. Each request starts with a number that its response repeats, and names a convention: how to
+call a reward function, or a part of an episode.
+"""
+
+from __future__ import annotations
+
+import inspect
+import json
+import threading
+from collections.abc import Awaitable, Callable
+from typing import IO, Any
+
+from waggle_worker.episodes import Episodes
+from waggle_worker.errors import error_response
+from waggle_worker.randomness import redirect_random
+from waggle_worker.rewards import CONVENTIONS
+from waggle_worker.threads import MAIN
+from waggle_worker.user_code import Code
+
+ADVICE = "select one with the key function, as in {type: trl, file: FILE, function: NAME} for TRL's convention"
+
+
+class Server:
+    """Loads code and calls rewards on the main thread. Requests are read on another, so that episodes never wait for those."""
+
+    def __init__(self, requests: IO[bytes], responses: IO[str]) -> None:
+        self.requests, self.responses = requests, responses
+        self.code = Code(json.loads(requests.readline()))
+        self.episodes = Episodes(self.code)
+        self.tasks: set[Any] = set()
+        self.writing = threading.Lock()
+
+    def serve(self) -> None:
+        redirect_random()
+        threading.Thread(target=self.read, daemon=True).start()
+        MAIN.run()
+
+    def read(self) -> None:
+        for line in self.requests:
+            number, _, text = line.decode().partition(" ")
+            try:
+                self.dispatch(number, json.loads(text))
+            except Exception as failure:
+                self.respond(number, error_response(failure))
+        MAIN.submit(None)
+
+    def dispatch(self, number: str, request: dict[str, Any]) -> None:
+        convention = request["convention"]
+        if convention in CONVENTIONS:
+            MAIN.submit(lambda: self.reward(number, request))
+        elif convention == "define":
+            MAIN.submit(lambda: self.respond_with(number, lambda: self.episodes.define(request)))
+        elif convention == "close":
+            self.episodes.close(request)
+            self.respond(number, {})
+        elif convention == "abandon":
+            self.episodes.abandon(request, lambda stack: self.respond(number, {"stack": stack}))
+        else:
+            thread, call = self.episodes.job(request)
+            thread.submit(lambda: self.respond_with(number, call))
+
+    def reward(self, number: str, request: dict[str, Any]) -> None:
+        try:
+            if "episodes" in request:
+                request["arguments"]["environments"] = self.episodes.instances(request["episodes"])
+            response = CONVENTIONS[request["convention"]](self.code.named(request["function"], ADVICE), request)
+        except Exception as failure:
+            response = error_response(failure)
+        if inspect.isawaitable(response):
+            task = MAIN.loop.create_task(self.respond_later(number, response))
+            self.tasks.add(task)
+            task.add_done_callback(self.tasks.discard)
+        else:
+            self.respond(number, response)
+
+    async def respond_later(self, number: str, response: Awaitable[dict[str, Any]]) -> None:
+        try:
+            self.respond(number, await response)
+        except BaseException as failure:  # After a cancellation or sys.exit the JVM would wait for its time limit.
+            self.respond(number, error_response(failure))
+
+    def respond_with(self, number: str, call: Callable[[], dict[str, Any]]) -> None:
+        try:
+            self.respond(number, call())
+        except BaseException as failure:  # sys.exit must not end the other episodes.
+            self.respond(number, error_response(failure))
+
+    def respond(self, number: str, response: dict[str, Any]) -> None:
+        line = f"{number} {json.dumps(response)}\n"
+        with self.writing:
+            self.responses.write(line)
+            self.responses.flush()
