@@ -61,6 +61,7 @@
     <re2j.version>1.8</re2j.version>
     <!-- 2.x and later want Jackson 3; Spark ships 2. -->
     <json-schema.version>1.5.9</json-schema.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
     <progressbar.version>0.10.2</progressbar.version>
     <!-- What progressbar brings. -->
     <jline.version>3.29.0</jline.version>
@@ -390,6 +391,7 @@
                 <dependency>org.waggle:waggle-plugins</dependency>
                 <!-- Found by its service file. -->
                 <dependency>org.waggle:waggle-gym</dependency>
+                <dependency>org.waggle:waggle-sql</dependency>
                 <dependency>org.waggle:waggle-testbeds</dependency>
                 <dependency>org.waggle:waggle-trackers</dependency>
               </ignoredUnusedDeclaredDependencies>

@@ -5,7 +5,7 @@
   <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version></parent>
   <artifactId>waggle-application</artifactId>
   <name>Waggle Application</name>
-  <description>What spark-submit takes: one jar of our modules and what Spark doesn't bring; libtorch comes apart</description>
+  <description>What spark-submit takes: one jar of our modules and what Spark doesn't bring; libtorch and DuckDB come apart</description>
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-plugins</artifactId><version>${project.version}</version><type>pom</type></dependency>
@@ -28,7 +28,7 @@
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>pytorch-native-cpu</includeArtifactIds>
+              <includeArtifactIds>pytorch-native-cpu,duckdb_jdbc</includeArtifactIds>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
             </configuration>
           </execution>
@@ -64,8 +64,9 @@
                   <exclude>org.apache.commons:commons-compress</exclude>
                   <!-- Annotations, for the compiler. -->
                   <exclude>org.jspecify</exclude>
-                  <!-- Comes apart. -->
+                  <!-- These come apart. -->
                   <exclude>ai.djl.pytorch:pytorch-native-cpu</exclude>
+                  <exclude>org.duckdb</exclude>
                 </excludes>
               </artifactSet>
               <relocations>
@@ -127,6 +128,7 @@
                       <exclude>org.apache.commons</exclude>
                       <exclude>org.jspecify</exclude>
                       <exclude>ai.djl.pytorch:pytorch-native-cpu</exclude>
+                      <exclude>org.duckdb</exclude>
                     </excludes>
                   </artifactSet>
                   <relocations combine.children="append">

@@ -1,4 +1,4 @@
-# One image for driver and executors: Spark, Java, the application jar, libtorch; user 185, root file system read-only at run time.
+# One image for driver and executors: Spark, Java, the application jar, libtorch, DuckDB; user 185, root file system read-only at run time.
 #   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:0.1.0 .
 # For Spark 3.5 and for Python rewards: docs/platforms.md. For GPUs: docs/gpu.md.
 # A base without a JDK, where there is no registry, or none of its compilers is wanted: deploy/base.sh.
@@ -11,6 +11,7 @@ USER root
 ENV PYTORCH_LIBRARY_PATH=/opt/waggle/libtorch DJL_CACHE_DIR=/opt/waggle/djl LC_ALL=C.UTF-8
 COPY ${NATIVES}/ /opt/waggle/libtorch/
 COPY ${TARGET}/waggle-*.jar /opt/waggle/waggle.jar
+COPY ${TARGET}/native/duckdb_jdbc-*.jar /opt/duckdb_jdbc.jar
 COPY recipes/ /opt/waggle/recipes/
 # Not below Spark's conf: Spark mounts a folder of its own over that one in every pod.
 COPY driver/src/main/resources/log4j2-waggle.properties /opt/waggle/log4j2.properties
@@ -18,7 +19,7 @@ COPY deploy/gpus.sh deploy/entrypoint.sh deploy/decom.sh /opt/waggle/
 # A session on this very image: what DJL unpacks lies in it, so that nothing is written at run time; and an image that can't load libtorch isn't made.
 RUN cd /tmp && SPARK_LOCAL_IP=127.0.0.1 /opt/spark/bin/spark-submit --master 'local[1]' --conf spark.ui.enabled=false \
       --class org.waggle.driver.cli.Main /opt/waggle/waggle.jar doctor /opt/waggle/recipes/arithmetic-grpo.yaml --run /tmp/runs/try && \
-    chmod -R a+rX,go-w /opt/waggle && chmod a+x /opt/waggle/*.sh
+    chmod -R a+rX,go-w /opt/waggle /opt/duckdb_jdbc.jar && chmod a+x /opt/waggle/*.sh
 
 # A stage of its own: a layer that only changes the rights of libtorch would have it a second time.
 FROM ${BASE}
@@ -30,6 +31,7 @@ ENV SPARK_HOME=/opt/spark \
     LOG4J_CONFIGURATION_FILE=/opt/waggle/log4j2.properties \
     LC_ALL=C.UTF-8
 COPY --from=made /opt/waggle /opt/waggle
+COPY --from=made /opt/duckdb_jdbc.jar /opt/spark/jars/
 # Java asks the system for the user's name, and Hadoop lets nobody in who has none.
 # Spark looks for decom.sh there, and Apache's needs programs that a small base lacks.
 RUN mkdir -p /opt/spark/work-dir && chown 185 /opt/spark/work-dir && ln -sf /opt/waggle/decom.sh /opt/decom.sh && \

@@ -6,8 +6,8 @@
 #
 #   SPARK_HOME       Spark 3.5 or 4.0 to 4.3; without it, spark-submit from the PATH
 #   WAGGLE_JAR       the application jar, also as local:/// or on a path that Hadoop knows (default: built for that Spark)
-#   WAGGLE_NATIVES   jar of libtorch to hand to driver and executors (default: the one for CPUs, beside the built jar);
-#                    "none" where an image, Spark's folder jars or PYTORCH_LIBRARY_PATH has it
+#   WAGGLE_NATIVES   jars of libtorch and DuckDB for driver and executors, separated by commas (default: those beside the built jar);
+#                    "none" where an image, Spark's folder jars or PYTORCH_LIBRARY_PATH has them
 set -euo pipefail
 
 root=$(cd -P "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -105,7 +105,7 @@ fi
 
 jar=${WAGGLE_JAR:-$(application_jar)}
 [[ -n $jar ]] || exit 2
-natives=${WAGGLE_NATIVES:-$(find "$root/application/target$variant/native" -name 'pytorch-native-*.jar' -print -quit 2>/dev/null || true)}
+natives=${WAGGLE_NATIVES:-$(find "$root/application/target$variant/native" -maxdepth 1 -name '*.jar' 2>/dev/null | sort | paste -s -d , - || true)}
 [[ $natives == none || -z $natives ]] || jars+=${jars:+,}$natives
 
 exec "$submit" ${options[@]+"${options[@]}"} ${jars:+--jars "$jars"} --class org.waggle.driver.cli.Main "$jar" "${arguments[@]}"

@@ -12,6 +12,7 @@
   <modules>
     <module>gym</module>
     <module>ml</module>
+    <module>sql</module>
     <module>testbeds</module>
     <module>trackers</module>
   </modules>
@@ -20,6 +21,7 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-trackers</artifactId><version>${project.version}</version></dependency>
     <!-- Never shipped; named so that shared libraries have Spark's versions here too. -->

@@ -1,4 +1,4 @@
-"""Builds the jars of the wheel: Waggle for Spark 3.5 and for Spark 4, and libtorch for this machine's platform."""
+"""Builds the jars of the wheel: Waggle for Spark 3.5 and for Spark 4, DuckDB, and libtorch for this machine's platform."""
 
 import subprocess
 import sys
@@ -35,11 +35,12 @@ class Jars(BuildHookInterface):
             earlier.unlink()  # It may be another platform's.
         if subprocess.run(["bash", "-c", BUILD], cwd=self.root).returncode != 0:
             sys.exit("waggle: Cannot build the jars: see the messages above.")
-        (natives,) = target.glob("native/*.jar")
+        (natives,) = target.glob("native/pytorch-native-*.jar")
+        (duckdb,) = target.glob("native/duckdb_jdbc-*.jar")
         tag = next((tag for platform, tag in TAGS.items() if natives.stem.endswith(platform)), None)
         if tag is None:
             sys.exit(f"waggle: Cannot make a wheel with {natives.name} (must be for {', '.join(TAGS)})")
         name = f"waggle-{self.metadata.version}"
-        for jar in (target / f"{name}.jar", target / "spark-3.5" / f"{name}-spark3.5.jar", natives):
+        for jar in (target / f"{name}.jar", target / "spark-3.5" / f"{name}-spark3.5.jar", natives, duckdb):
             build_data["force_include"][str(jar)] = f"waggle/jars/{jar.name}"
         build_data["tag"] = f"py3-none-{tag}"

@@ -18,12 +18,12 @@ def main() -> None:
     """Replaces this process with the spark-submit of SPARK_HOME, or else of PySpark."""
     home = spark_home()
     try:
-        natives, application = jars_for(installed(home))
+        *natives, application = jars_for(installed(home))
     except Error as error:
         print(f"waggle: {error}", file=sys.stderr)
         sys.exit(_EXIT_RESOURCE)
     arguments = sys.argv[1:]
-    submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", natives]
+    submit = [str(home / "bin" / "spark-submit"), "--driver-memory", memory(), "--jars", ",".join(natives)]
     command = [*submit, "--class", "org.waggle.driver.cli.Main", application, *arguments]
     os.execve(command[0], command, _environment(home, arguments))
 

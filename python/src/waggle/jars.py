@@ -10,7 +10,7 @@ HERE = Path(__file__).parent
 
 
 def jars() -> list[str]:
-    """Returns the jars that a Spark session needs: libtorch for this platform, and Waggle for the Spark in use.
+    """Returns the jars that a Spark session needs: libtorch for this platform, DuckDB, and Waggle for the Spark in use.
 
     Raises Error if that Spark or its Java is unsupported.
     """
@@ -18,9 +18,9 @@ def jars() -> list[str]:
 
 
 def jars_for(versions: Versions) -> list[str]:
-    """Returns the paths of libtorch's jar and of Waggle's, in that order."""
+    """Returns the paths of libtorch's jar, DuckDB's and Waggle's, in that order."""
     folder = HERE / "jars"
     application = [jar for jar in folder.glob("waggle-*.jar") if jar.stem.endswith("-spark3.5") == versions.is_spark_3]
     if not application:
         raise FileNotFoundError(f"No jar for Spark {versions.spark} in {folder} (install the wheel that deploy/wheel.sh builds)")
-    return [str(jar) for jar in (*folder.glob("pytorch-native-*.jar"), *application)]
+    return [str(jar) for jar in (*folder.glob("pytorch-native-*.jar"), *folder.glob("duckdb_jdbc-*.jar"), *application)]

@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import org.apache.spark.serializer.KryoRegistrator;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.execution.columnar.DefaultCachedBatch;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.waggle.common.arrow.ArrowBatch;
@@ -41,6 +42,8 @@ public final class KryoTypes implements KryoRegistrator {
         kryo.register(Object[].class);
         // What Spark found in the footer of a Parquet file, whatever types its columns have.
         kryo.register(StructType.class, new JavaSerializer());
+        // The column types that Spark infers from a CSV file.
+        kryo.register(DataType[].class, new JavaSerializer());
         // A persisted DataFrame and its column statistics, which Spark registers itself only since 4.1.
         kryo.register(DefaultCachedBatch.class);
         kryo.register(GenericInternalRow.class);

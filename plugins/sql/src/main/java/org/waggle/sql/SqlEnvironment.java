@@ -1,0 +1,58 @@
+package org.waggle.sql;
+
+import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Episode;
+import org.waggle.common.spi.TableReader;
+import org.waggle.sql.database.Database;
+import org.waggle.sql.database.SqlLimits;
+
+/** The settings of {@link SqlEpisodes}. */
+@Doc("A database that the policy explores with the tool query. The system message lists the tables; a turn without a"
+        + " call is the final answer.")
+public record SqlEnvironment(
+        @Doc(DatabaseKeys.TABLES) List<String> tables,
+        @Default("''") @Doc(DatabaseKeys.URL) String url,
+
+        @Default("Answer with one SQL query.") @Doc("Text that precedes the table schemas in the system message.")
+        String instruction,
+
+        @Default("10") @Doc("Number of result rows that the tool shows, >= 1.")
+        int shownRows,
+
+        @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
+        implements Environment, TableReader {
+    /** Validates the keys. */
+    public SqlEnvironment {
+        tables = List.copyOf(tables);
+        Check.that(!tables.isEmpty(), "tables", tables, "must name at least one table");
+        Check.that(shownRows >= 1, "shown-rows", shownRows, "must be >= 1");
+        new DatabaseKeys(tables, url, limits).validate();
+    }
+
+    @Override
+    public List<String> sparkTables() {
+        return new DatabaseKeys(tables, url, limits).sparkTables();
+    }
+
+    @Override
+    public long maxTableRows() {
+        return limits.maxTableRows();
+    }
+
+    @Override
+    public Environment bind(List<Snapshot> snapshots, Environment none) {
+        Database database = new DatabaseKeys(tables, url, limits).database(snapshots);
+        return new SqlEpisodes(database, (instruction + "\n" + database.schemas()).strip(), shownRows);
+    }
+
+    @Override
+    public Episode open(Problem problem, Seed group, int sample) {
+        throw DatabaseKeys.unbound("the environment sql");
+    }
+}

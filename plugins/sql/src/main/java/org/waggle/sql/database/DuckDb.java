@@ -1,0 +1,83 @@
+package org.waggle.sql.database;
+
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.TableReader.Snapshot;
+
+/** Snapshots of Spark tables in an embedded, read-only DuckDB, which each JVM builds on first use. */
+public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Database {
+    /** Validates that the tables have distinct names. */
+    public DuckDb {
+        tables = List.copyOf(tables);
+        List<String> names = tables.stream().map(DuckDb::shown).toList();
+        if (names.stream().map(name -> name.toLowerCase(Locale.ROOT)).distinct().count() < names.size()) {
+            throw RunException.input("Invalid tables: %s (must have distinct names)", names);
+        }
+    }
+
+    /** Returns a table's name in DuckDB, which has schemas but not Spark's catalogs. */
+    static List<String> name(Snapshot table) {
+        return table.name()
+                .subList(Math.max(0, table.name().size() - 2), table.name().size());
+    }
+
+    private static String shown(Snapshot table) {
+        return name(table).stream().map(part -> Identifiers.shown(part, "\"")).collect(Collectors.joining("."));
+    }
+
+    @Override
+    public QueryResult query(String sql) throws QueryException {
+        return pool().withConnection(connection -> {
+            SelectOnly.require(connection, sql);
+            try (Statement seed = connection.createStatement()) {
+                seed.execute("SELECT setseed(0)");
+            }
+            return new LimitedQuery(connection, limits).run(sql);
+        });
+    }
+
+    @Override
+    public void validate(String sql) throws QueryException {
+        pool().withConnection(connection -> {
+            SelectOnly.require(connection, sql);
+            try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+                return prepared.getMetaData();
+            }
+        });
+    }
+
+    @Override
+    public String schemas() {
+        try {
+            return pool().withConnection(connection -> schemas(new LimitedQuery(connection, limits)));
+        } catch (QueryException e) {
+            throw new RunException(FailureKind.INPUT, "Cannot read the table schemas: " + e.getMessage(), e);
+        }
+    }
+
+    private String schemas(LimitedQuery queries) throws SQLException {
+        List<String> lines = new ArrayList<>();
+        for (Snapshot table : tables) {
+            lines.add(shown(table) + queries.columnsOf(Identifiers.quoted(name(table))));
+        }
+        return String.join("\n", lines);
+    }
+
+    private DuckDbPool pool() {
+        try {
+            return DuckDbPool.of(this);
+        } catch (LinkageError e) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot load DuckDB: %s (add duckdb_jdbc.jar to --jars; see docs/agents/sql.md)".formatted(e),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package org.waggle.sql.database;
+
+import java.io.IOException;
+import java.lang.ref.Cleaner;
+import java.lang.ref.SoftReference;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
+import org.duckdb.DuckDBConnection;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.TableReader.Snapshot;
+
+/**
+ * The DuckDB instances of one database in this JVM. The memory limit applies to an instance, so each runs one query at
+ * a time: otherwise a query's success would depend on its neighbours. A pool that is no longer used is closed when the
+ * garbage collector clears it.
+ */
+final class DuckDbPool {
+    private static final int INSTANCES = Math.min(4, Runtime.getRuntime().availableProcessors());
+    private static final Map<Key, SoftReference<DuckDbPool>> POOLS = new HashMap<>();
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    private final BlockingDeque<DuckDBConnection> idle;
+    private final int memoryMib;
+
+    private record Key(List<String> snapshots, int memoryMib) {}
+
+    /** Work on a connection. */
+    @FunctionalInterface
+    interface Work<T> {
+        T on(Connection connection) throws SQLException, QueryException;
+    }
+
+    private DuckDbPool(DuckDb database) {
+        try (DuckDbFile file = new DuckDbFile()) {
+            file.importTables(database.tables());
+            memoryMib = database.limits().memoryMib();
+            idle = new LinkedBlockingDeque<>();
+            for (int i = 0; i < INSTANCES; i++) {
+                idle.add(file.openRestricted(memoryMib));
+            }
+        } catch (IOException | SQLException e) {
+            throw new RunException(FailureKind.RESOURCE, "Cannot import the tables into DuckDB: " + e.getMessage(), e);
+        }
+        List<DuckDBConnection> all = List.copyOf(idle);
+        CLEANER.register(this, () -> all.forEach(DuckDbPool::close));
+    }
+
+    static synchronized DuckDbPool of(DuckDb database) {
+        Key key = new Key(
+                database.tables().stream().map(Snapshot::id).toList(),
+                database.limits().memoryMib());
+        SoftReference<DuckDbPool> cached = POOLS.get(key);
+        DuckDbPool pool = cached == null ? null : cached.get();
+        if (pool == null) {
+            pool = new DuckDbPool(database);
+            POOLS.put(key, new SoftReference<>(pool));
+        }
+        return pool;
+    }
+
+    /** Waits for an instance, and works on a fresh connection to it. */
+    <T> T withConnection(Work<T> work) throws QueryException {
+        DuckDBConnection instance = take();
+        try (Connection connection = instance.duplicate()) {
+            return work.on(connection);
+        } catch (SQLException e) {
+            throw classified(e);
+        } finally {
+            idle.addFirst(instance);
+        }
+    }
+
+    private QueryException classified(SQLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.startsWith("FATAL Error")) {
+            throw new RunException(FailureKind.RESOURCE, "Cannot query DuckDB: " + message, failure);
+        }
+        // DuckDB's message has byte counts that vary between runs.
+        return message.contains("Out of Memory Error")
+                ? new QueryException("the query exceeded the memory limit of %s MiB".formatted(memoryMib))
+                : QueryException.of(failure);
+    }
+
+    private DuckDBConnection take() {
+        try {
+            return idle.takeFirst();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RunException(FailureKind.INTERNAL, "Cannot query DuckDB: interrupted", e);
+        }
+    }
+
+    private static void close(DuckDBConnection instance) {
+        try {
+            instance.close();
+        } catch (SQLException e) {
+            throw new IllegalStateException("Cannot close DuckDB", e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package org.waggle.sql.database;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs statements on a connection, within the limits on time and on the result's size. */
+record LimitedQuery(Connection connection, SqlLimits limits) {
+    private static final int MAX_RESULT_MIB = 64;
+    private static final int FETCHED_ROWS = 1000;
+
+    /** JDBC's own timeout has whole seconds, and does not cover the fetching of a streamed result. */
+    QueryResult run(String sql) throws SQLException, QueryException {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        try (Statement statement = connection.createStatement()) {
+            statement.setFetchSize(FETCHED_ROWS);
+            CompletableFuture<Boolean> unused = done.orTimeout(
+                            (long) (limits.timeoutSeconds() * 1e9), TimeUnit.NANOSECONDS)
+                    .exceptionallyAsync(late -> late instanceof TimeoutException && cancel(statement));
+            try (ResultSet rows = statement.executeQuery(sql)) {
+                QueryResult result = new QueryResult(columns(rows), rows(rows), new SqlText(sql).isOrdered());
+                requireInTime(done);
+                return result;
+            }
+        } catch (SQLException e) {
+            requireInTime(done);
+            throw e;
+        } finally {
+            done.complete(true);
+        }
+    }
+
+    private void requireInTime(CompletableFuture<Boolean> done) throws QueryException {
+        if (done.isCompletedExceptionally()) {
+            throw new QueryException("the query exceeded the time limit of %s s".formatted(limits.timeoutSeconds()));
+        }
+    }
+
+    /** A request is lost if it arrives before the execution starts, so it is repeated. */
+    private static boolean cancel(Statement statement) {
+        try {
+            if (statement.isClosed()) {
+                return false;
+            }
+            statement.cancel();
+        } catch (SQLException closed) {
+            return false;
+        }
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> cancel(statement));
+        return true;
+    }
+
+    private static List<String> columns(ResultSet rows) throws SQLException {
+        List<String> names = new ArrayList<>();
+        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+            names.add(rows.getMetaData().getColumnLabel(i));
+        }
+        return names;
+    }
+
+    private List<List<Object>> rows(ResultSet cursor) throws SQLException, QueryException {
+        int columns = cursor.getMetaData().getColumnCount();
+        List<List<Object>> rows = new ArrayList<>();
+        long bytes = 0;
+        while (cursor.next()) {
+            if (rows.size() == limits.maxResultRows()) {
+                throw new QueryException("the result has more than %s rows".formatted(limits.maxResultRows()));
+            }
+            List<Object> row = new ArrayList<>(columns);
+            for (int i = 1; i <= columns; i++) {
+                row.add(Values.ofJdbc(cursor.getObject(i)));
+            }
+            bytes += Values.size(row);
+            if (bytes > (long) MAX_RESULT_MIB << 20) {
+                throw new QueryException("the result is larger than %s MiB".formatted(MAX_RESULT_MIB));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    /** Returns a table's columns and their types, in parentheses. */
+    String columnsOf(String table) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet none = statement.executeQuery("SELECT * FROM " + table + " WHERE 1 = 0")) {
+            ResultSetMetaData columns = none.getMetaData();
+            List<String> typed = new ArrayList<>();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                typed.add(Identifiers.shown(
+                                columns.getColumnLabel(i),
+                                connection.getMetaData().getIdentifierQuoteString())
+                        + " " + columns.getColumnTypeName(i));
+            }
+            return "(" + String.join(", ", typed) + ")";
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package org.waggle.sql.database;
+
+import java.sql.SQLException;
+import java.util.stream.Collectors;
+
+/** A query is invalid or exceeds a limit. The message is one line for the query's author. */
+public final class QueryException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    QueryException(String message) {
+        super(message);
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
+    /** Keeps the message up to the excerpt of the query or the stack trace that databases append. */
+    static QueryException of(SQLException cause) {
+        return new QueryException(String.valueOf(cause.getMessage())
+                .strip()
+                .lines()
+                .takeWhile(line -> !line.isBlank() && !line.startsWith("\tat "))
+                .map(String::strip)
+                .collect(Collectors.joining(" ")));
+    }
+
+    static QueryException notOneSelect() {
+        return new QueryException("only a single SELECT statement is allowed");
+    }
+}

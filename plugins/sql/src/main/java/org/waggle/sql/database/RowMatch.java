@@ -1,0 +1,63 @@
+package org.waggle.sql.database;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares results as multisets of rows, or as lists if the expected one is ordered. Column order counts and column
+ * names do not. If either of two numbers is floating-point, they match where |a − b| ≤ tolerance · max(1, |a|, |b|).
+ */
+public record RowMatch(double tolerance) {
+    /** Returns the first difference of rows of JDK types from a result, or an empty string if there is none. */
+    public String difference(QueryResult expected, List<List<Object>> rows) {
+        if (rows.size() != expected.rows().size()) {
+            return "%s rows instead of %s"
+                    .formatted(rows.size(), expected.rows().size());
+        }
+        List<List<Object>> actual =
+                rows.stream().map(row -> row.stream().map(Values::of).toList()).toList();
+        String unordered = asMultisets(expected.rows(), actual);
+        return unordered.isEmpty() && expected.isOrdered() && !matches(expected.rows(), actual)
+                ? "the same rows in another order"
+                : unordered;
+    }
+
+    /** Sorting pairs up nearly all rows, but rounding can sort rows that match differently. */
+    private String asMultisets(List<List<Object>> expected, List<List<Object>> actual) {
+        List<List<Object>> unmatched = descending(actual);
+        List<List<Object>> wanted = new ArrayList<>(expected);
+        wanted.sort(Values::compare);
+        for (List<Object> row : wanted) {
+            int found = unmatched.size() - 1;
+            while (found >= 0 && !matches(row, unmatched.get(found))) {
+                found--;
+            }
+            if (found < 0) {
+                return "the row '%.100s' instead of '%.100s'"
+                        .formatted(Values.line(unmatched.get(unmatched.size() - 1)), Values.line(row));
+            }
+            unmatched.remove(found);
+        }
+        return "";
+    }
+
+    private static List<List<Object>> descending(List<List<Object>> rows) {
+        List<List<Object>> sorted = new ArrayList<>(rows);
+        sorted.sort(Collections.reverseOrder(Values::compare));
+        return sorted;
+    }
+
+    private boolean matches(@Nullable Object a, @Nullable Object b) {
+        if (a instanceof List<?> x && b instanceof List<?> y) {
+            return x.size() == y.size() && IntStream.range(0, x.size()).allMatch(i -> matches(x.get(i), y.get(i)));
+        }
+        if (a instanceof Number x && b instanceof Number y && (a instanceof Double || b instanceof Double)) {
+            double scale = Math.max(1, Math.max(Math.abs(x.doubleValue()), Math.abs(y.doubleValue())));
+            return Math.abs(x.doubleValue() - y.doubleValue()) <= tolerance * scale;
+        }
+        return Values.compare(a, b) == 0;
+    }
+}

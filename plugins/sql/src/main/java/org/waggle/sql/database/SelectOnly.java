@@ -1,0 +1,57 @@
+package org.waggle.sql.database;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.Set;
+import org.waggle.common.storage.Json;
+
+/**
+ * Validates a statement with DuckDB's parser. A read-only database still accepts temporary tables, and some table
+ * functions change the whole instance, such as {@code enable_logging}.
+ */
+final class SelectOnly {
+    private static final Set<String> TABLE_FUNCTIONS =
+            Set.of("generate_series", "json_each", "json_tree", "range", "unnest");
+
+    private SelectOnly() {}
+
+    static void require(Connection connection, String sql) throws SQLException, QueryException {
+        JsonNode parsed = parse(connection, sql);
+        if (parsed.path("error_type").asText().equals("parser")) {
+            throw new QueryException(
+                    "Parser Error: " + parsed.path("error_message").asText());
+        }
+        if (parsed.path("statements").size() != 1 || sql.indexOf('\0') >= 0) {
+            throw QueryException.notOneSelect();
+        }
+        requireKnownFunctions(parsed);
+    }
+
+    private static JsonNode parse(Connection connection, String sql) throws SQLException, QueryException {
+        try (PreparedStatement parser = connection.prepareStatement("SELECT json_serialize_sql(?::VARCHAR)")) {
+            parser.setString(1, sql);
+            try (ResultSet tree = parser.executeQuery()) {
+                return Json.parse(tree.next() ? tree.getString(1) : "{}");
+            }
+        } catch (JsonProcessingException e) {
+            throw new QueryException("the query is too complex");
+        }
+    }
+
+    private static void requireKnownFunctions(JsonNode node) throws QueryException {
+        if (node.path("type").asText().equals("TABLE_FUNCTION")) {
+            String name = node.path("function").path("function_name").asText();
+            if (!TABLE_FUNCTIONS.contains(name.toLowerCase(Locale.ROOT))) {
+                throw new QueryException("the table function %s is not allowed".formatted(name));
+            }
+        }
+        for (JsonNode child : node) {
+            requireKnownFunctions(child);
+        }
+    }
+}
