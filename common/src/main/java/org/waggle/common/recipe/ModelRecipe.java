@@ -2,6 +2,7 @@ package org.waggle.common.recipe;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Map;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
@@ -61,7 +62,12 @@ public sealed interface ModelRecipe extends Serializable {
             boolean tiedEmbeddings,
 
             @Default("0.1") @Doc("Standard deviation of the initial weights.")
-            double initStd)
+            double initStd,
+
+            @Later
+            @Default("''")
+            @Doc("Jinja chat template, which episodes need; its text must be in the alphabet. Empty for plain prompts.")
+            String chatTemplate)
             implements ModelRecipe {
         /** Checks every range. */
         public RandomLlama {
@@ -92,6 +98,11 @@ public sealed interface ModelRecipe extends Serializable {
             Check.that(ropeTheta > 0, "rope-theta", ropeTheta, "must be > 0");
             Check.that(initStd > 0, "init-std", initStd, "must be > 0");
         }
+
+        @Override
+        public PromptRecipe prompts() {
+            return chatTemplate.isEmpty() ? new PromptRecipe.Plain() : new PromptRecipe.Chat("", Map.of());
+        }
     }
 
     /** A Hugging Face folder: {@code config.json}, {@code model.safetensors}, {@code tokenizer.json}. */
@@ -110,14 +121,14 @@ public sealed interface ModelRecipe extends Serializable {
 
             @Later
             @Default("auto")
-            @Doc(
-                    "Input of an encoder reward model: pair (the tokenizer's text pair), joined (one text), completion, or auto (as it was trained, else pair). Saved with the model.")
+            @Doc("Input of an encoder reward model: pair (the tokenizer's text pair), joined (one text),"
+                    + " completion, or auto (as it was trained, else pair). Saved with the model.")
             EncoderInput input,
 
             @Later
             @Default("false")
-            @Doc(
-                    "Whether an encoder reward model truncates inputs to its context length, the longer text first. Saved with the model.")
+            @Doc("Whether an encoder reward model truncates inputs to its context length, the longer text first."
+                    + " Saved with the model.")
             boolean truncate)
             implements ModelRecipe {
         /** Checks that a path is there. */

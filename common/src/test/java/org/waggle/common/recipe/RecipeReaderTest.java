@@ -24,7 +24,7 @@ class RecipeReaderTest {
         assertThat(recipe.models())
                 .isEqualTo(Map.of(
                         "policy",
-                        new ModelRecipe.RandomLlama("0123456789+=", 64, 176, 2, 4, 2, 32, 10_000, true, 0.02)));
+                        new ModelRecipe.RandomLlama("0123456789+=", 64, 176, 2, 4, 2, 32, 10_000, true, 0.02, "")));
         assertThat(recipe.task()).isEqualTo(new TestPlugin.Addition(99));
         assertThat(recipe.rewards()).isEqualTo(Map.of("correct", new TestPlugin.ExactMatch()));
         assertThat(recipe.evaluators())

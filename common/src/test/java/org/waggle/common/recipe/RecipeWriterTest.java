@@ -87,7 +87,7 @@ class RecipeWriterTest {
     @ParameterizedTest
     @ValueSource(doubles = {0.1, 1e-300, 4.9e-324, 123456789.12345679, 1e22, Double.MAX_VALUE, 1.0 / 3})
     void anyNumberReadsBackEqual(double number) {
-        ModelRecipe model = new ModelRecipe.RandomLlama("01", 64, 176, 2, 4, 2, 32, number, true, number);
+        ModelRecipe model = new ModelRecipe.RandomLlama("01", 64, 176, 2, 4, 2, 32, number, true, number, "");
 
         assertThat(reread(model)).isEqualTo(model);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
@@ -23,6 +24,7 @@ import org.waggle.executor.policy.RandomAdapter;
 import org.waggle.executor.policy.RandomWeights;
 import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
+import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -77,10 +79,11 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         ModelShape shape = values == 0 ? llama.shape() : llama.shape().asClassifier(values);
         RandomWeights weights =
                 new RandomWeights(shape, recipe.initStd(), runSeed.at("model").at(name));
-        return new Model(
-                new ModelSpec(name, shape, files(tokenizer, llama, shape), recipe.prompts(), recipe.adapter()),
-                weights,
-                weights);
+        Map<String, String> files = new TreeMap<>(files(tokenizer, llama, shape));
+        if (!recipe.chatTemplate().isEmpty()) {
+            files.put(ChatTemplate.FILE, recipe.chatTemplate());
+        }
+        return new Model(new ModelSpec(name, shape, files, recipe.prompts(), recipe.adapter()), weights, weights);
     }
 
     /** A model to measure with. */
