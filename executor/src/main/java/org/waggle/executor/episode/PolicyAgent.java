@@ -12,6 +12,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.spi.Episode;
@@ -27,6 +28,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
     private final Seed seed;
     private final List<SampledTurn> turns = new ArrayList<>();
     private int[] prompt = {};
+    private String variables = "";
     private int length;
     private @Nullable EpisodeFormat format;
     private Generator.@Nullable Sequence sequence;
@@ -49,6 +51,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
     @Override
     public void start(Episode episode, Chat opening) {
         format = new EpisodeFormat(batch.prompts(), opening);
+        variables = Chats.tree(opening).without(Chats.MESSAGES).toString();
         prompt = format.prompt();
         sequence = batch.open(prompt);
     }
@@ -72,7 +75,7 @@ final class PolicyAgent implements Agent, AutoCloseable {
 
     private int[] bridge(List<Observation> observations) {
         int[] previous = turns.get(turns.size() - 1).sampled().tokens();
-        return format().bridge(observations, format().hasEnded(previous));
+        return batch.bridge(new EpisodeBatch.Bridge(variables, observations, format().hasEnded(previous)), format());
     }
 
     private SamplingSettings within(int room) {
