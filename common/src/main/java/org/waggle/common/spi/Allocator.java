@@ -30,6 +30,14 @@ public interface Allocator extends StepComponent {
         return false;
     }
 
+    /**
+     * Returns the environment that the phase's training episodes run in. An allocator that chooses their start states
+     * wraps the recipe's, which evaluations still use.
+     */
+    default Environment environment(Environment recipes) {
+        return recipes;
+    }
+
     /** The size of every group, where it is known beforehand and the same for all; for checks and plans. */
     default OptionalInt sizeOfEveryGroup() {
         return OptionalInt.empty();

@@ -12,6 +12,7 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.stage.LearnStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.driver.stage.ScoreStage.Scored;
@@ -45,7 +46,8 @@ final class ReinforcementSource implements ExperienceSource {
     @Override
     public Experience collect(Step step, Policies policies, ComponentStates states) {
         NodeDecisions decisions = decisions(step, states);
-        List<ScoreWorker> judges = scoreWorkers(step);
+        LearnStage learning = new LearnStage(context, step, states);
+        List<ScoreWorker> judges = scoreWorkers(step, learning);
         Scored own = rollouts.draw(decisions, judges, policies);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
         Map<Integer, Float> biases = critics.initialBiases(step, round.scored());
@@ -61,6 +63,7 @@ final class ReinforcementSource implements ExperienceSource {
         numbers.putAll(round.numbers());
         numbers.putAll(critics.metrics(scored));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
+        SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());
         context.describe(step.stage("select"));
         JavaRDD<ArrowBatch> items =
                 selectStage.run(worker, store.writer(step, plan, policies.version()), scored.batches());
@@ -71,14 +74,18 @@ final class ReinforcementSource implements ExperienceSource {
                 numbers,
                 rollouts.temperature(phase.sampler().settings()),
                 rollouts.areFresh(),
-                decisions.statesAfter(scored.summaries()),
+                decisions.statesAfter(scored.summaries()).with(learned),
                 biases,
-                scored::close);
+                () -> {
+                    scored.close();
+                    learning.release();
+                });
     }
 
     @Override
     public Lookahead sampleAhead(Step step, Policies policies, ComponentStates states) {
-        return rollouts.drawAhead(decisions(step, states), scoreWorkers(step), policies);
+        return rollouts.drawAhead(
+                decisions(step, states), scoreWorkers(step, new LearnStage(context, step, states)), policies);
     }
 
     private NodeDecisions decisions(Step step, ComponentStates states) {
@@ -92,17 +99,18 @@ final class ReinforcementSource implements ExperienceSource {
                 context.engine().componentTimeoutSeconds());
     }
 
-    private List<ScoreWorker> scoreWorkers(Step step) {
-        return context.nodeRecipes().stream()
-                .map(node -> new ChannelWorker(
-                        context.code().training(node, step),
+    private List<ScoreWorker> scoreWorkers(Step step, LearnStage learning) {
+        return context
+                .each(node -> new ChannelWorker(
+                        learning.rewards(node),
                         context.engine().componentTimeoutSeconds(),
                         phase.failedRewards(),
                         new StepContext(
                                 step.inPhase(),
                                 phase.steps(),
                                 context.seed(),
-                                node.task().optionalColumns())))
+                                context.nodeRecipes().get(node).task().optionalColumns())))
+                .stream()
                 .map(channels -> new ScoreWorker(channels, context.guarded("composer", phase.composer(), phase)))
                 .toList();
     }

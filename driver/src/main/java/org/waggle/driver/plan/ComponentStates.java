@@ -7,17 +7,29 @@ import java.util.TreeMap;
 import org.waggle.common.storage.Json;
 
 /**
- * What the components of a phase keep from step to step: numbers by name.
+ * What the components of a phase keep from step to step.
  *
  * @param numbers of each component that keeps any, under {@link #key}
+ * @param learned the state of each {@link org.waggle.common.spi.LearnedReward}, under {@link #key}
  */
-public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbers) {
+public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbers, SortedMap<String, byte[]> learned) {
     /** Nothing is kept. */
     public static final ComponentStates NONE = new ComponentStates(Collections.emptySortedMap());
 
-    /** Copies the map. */
+    /** Copies the maps. */
     public ComponentStates {
         numbers = Collections.unmodifiableSortedMap(new TreeMap<>(numbers));
+        learned = Collections.unmodifiableSortedMap(new TreeMap<>(learned));
+    }
+
+    /** Numbers alone. */
+    public ComponentStates(SortedMap<String, SortedMap<String, Double>> numbers) {
+        this(numbers, Collections.emptySortedMap());
+    }
+
+    /** Returns the same numbers with these learned states. */
+    public ComponentStates with(SortedMap<String, byte[]> states) {
+        return new ComponentStates(numbers, states);
     }
 
     /** What a component of a node keeps; {@code axis} is its key in the recipe. */
@@ -30,7 +42,7 @@ public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbe
         return axis + "/" + node;
     }
 
-    /** As a checkpoint has them. */
+    /** The numbers, as a manifest has them. */
     public JsonNode json() {
         return Json.tree(numbers);
     }

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
@@ -30,6 +32,7 @@ final class RunCheckpoints {
     private static final String MOMENT_UPDATES = "moment_updates";
     private static final String REFERENCE = "reference";
     private static final String COMPONENTS = "components";
+    private static final String LEARNED = "learned";
 
     private final RunContext context;
     private final RunFolder folder;
@@ -84,6 +87,12 @@ final class RunCheckpoints {
                         .forEach((name, bytes) ->
                                 files.add(store.write(step.number(), spec.name() + "/" + name, bytes))));
         ObjectNode state = state(step, policies, states);
+        states.learned().forEach((key, bytes) -> {
+            ObjectNode names = state.withObject("/" + LEARNED);
+            String name = "learned-%d.bin".formatted(names.size());
+            names.put(key, name);
+            files.add(store.write(step.number(), name, bytes));
+        });
         files.addAll(new SamplingPolicy(context).save(step, place, state));
         ledger.write(step.number());
         return new Manifest(
@@ -123,8 +132,16 @@ final class RunCheckpoints {
     }
 
     /** What the components kept when a checkpoint was taken. */
-    static ComponentStates states(Manifest manifest) {
-        return ComponentStates.parse(manifest.state().path(COMPONENTS));
+    ComponentStates states(Manifest manifest) {
+        SortedMap<String, byte[]> learned = new TreeMap<>();
+        Path place = store.folder(manifest.step());
+        manifest.state()
+                .path(LEARNED)
+                .properties()
+                .forEach(file -> learned.put(
+                        file.getKey(),
+                        storage.read(new Path(place, file.getValue().asText()))));
+        return ComponentStates.parse(manifest.state().path(COMPONENTS)).with(learned);
     }
 
     /** Removes everything after a step from the run folder's ledger and checkpoints. */

@@ -1,5 +1,6 @@
 package org.waggle.driver.run;
 
+import org.waggle.driver.phase.EnvironmentCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -30,6 +31,7 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
@@ -100,10 +102,10 @@ public final class TrainingRun {
     public static Optional<Objection> tried(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<Objection> judges = Part.objection(recipe, storage);
+        Optional<Objection> early = Part.objection(recipe, storage).or(() -> EnvironmentCheck.objection(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);
-        if (judges.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
-            return judges;
+        if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
+            return early;
         }
         return models.stream()
                 .map(Model::spec)
@@ -135,7 +137,8 @@ public final class TrainingRun {
     static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> told) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         List<Model> models = Models.ofRun(recipe, storage, folder);
-        Recipe opened = Datasets.opened(spark, recipe, models.get(0).spec(), folder.data(), told);
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told).bind(recipe);
+        Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), told);
         for (Model model : models) {
             ModelSpec node = model.spec();
             Task own = opened.node(node.name()).task();
@@ -263,7 +266,7 @@ public final class TrainingRun {
     /** A part begins with the model as the recipe names it, or as an earlier part has left it. */
     private Beginning beginning(Part part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
-            return new Beginning(part, checkpoints.restore(manifest), RunCheckpoints.states(manifest), manifest.step());
+            return new Beginning(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
         }
         checkpoints.cutAfter(part.from());
         long updates = manifest == null ? 0 : manifest.updates();

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
@@ -144,8 +145,14 @@ public record RunContext(
 
     /** Returns what samples groups with a sampler's settings: episodes if there is an environment. */
     public GroupSampler sampler(Guarded<Sampler> sampler) {
+        return sampler(sampler, UnaryOperator.identity());
+    }
+
+    /** As {@link #sampler(Guarded)}, with a wrapper around the environment. */
+    public GroupSampler sampler(Guarded<Sampler> sampler, UnaryOperator<Environment> wrapper) {
         SamplingSettings settings = sampler.component().settings();
         return environment()
+                .map(environment -> environment.with(wrapper.apply(environment.component())))
                 .<GroupSampler>map(
                         environment -> new Episodes(environment, recipe.episodes(), settings, engine().slots()))
                 .orElseGet(() -> new SingleTurns(sampler));
