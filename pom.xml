@@ -62,6 +62,9 @@
     <!-- 2.x and later want Jackson 3; Spark ships 2. -->
     <json-schema.version>1.5.9</json-schema.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <mcp.version>2.2.0</mcp.version>
+    <!-- What the MCP SDK brings. -->
+    <reactor.version>3.9.0-RC1</reactor.version>
     <progressbar.version>0.10.2</progressbar.version>
     <!-- What progressbar brings. -->
     <jline.version>3.29.0</jline.version>
@@ -184,6 +187,19 @@
           <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- The MCP SDK runs on Spark's Jackson and SLF4J, and without its own json-schema-validator 2. -->
+      <dependency>
+        <groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-core</artifactId><version>${mcp.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId><version>${mcp.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
 
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
@@ -390,7 +406,9 @@
                 <dependency>org.waggle:waggle-application</dependency>
                 <dependency>org.waggle:waggle-plugins</dependency>
                 <!-- Found by its service file. -->
+                <dependency>org.waggle:waggle-agents</dependency>
                 <dependency>org.waggle:waggle-gym</dependency>
+                <dependency>org.waggle:waggle-remote</dependency>
                 <dependency>org.waggle:waggle-sql</dependency>
                 <dependency>org.waggle:waggle-testbeds</dependency>
                 <dependency>org.waggle:waggle-trackers</dependency>

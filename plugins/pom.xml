@@ -10,8 +10,10 @@
 
   <!-- A new plugin is named twice, here and below; nowhere else. -->
   <modules>
+    <module>agents</module>
     <module>gym</module>
     <module>ml</module>
+    <module>remote</module>
     <module>sql</module>
     <module>testbeds</module>
     <module>trackers</module>
@@ -19,8 +21,10 @@
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-agents</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-trackers</artifactId><version>${project.version}</version></dependency>

@@ -1,0 +1,87 @@
+package org.waggle.agents.eef;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.executor.tokenizer.EpisodeFormat;
+
+/**
+ * What a group of restarts yields for SFT, as entries of the rollouts table's {@code extra}. With z_i true if an
+ * episode from state i succeeded:
+ *
+ * <ul>
+ *   <li>If z_(i-1) is false and z_i true, the expert's turns between the two are beneficial. They are trained with the
+ *       policy's continuation, as a {@link #SOLUTION}. So is a success from the initial state.
+ *   <li>If z_(i-1) is true and an episode from state i fails, state i needs {@link #RECOVERY}. Any success from it, in
+ *       this or another round, is trained without the expert's turns, as a {@link #CONTINUATION}.
+ * </ul>
+ *
+ * All other expert turns stay in the context with weight 0. The two rules are one reading of the paper's selection.
+ *
+ * @param successes of the restarts, in their order
+ * @param spacing turns between two states
+ */
+record Lessons(List<Restart> restarts, List<Boolean> successes, int spacing) {
+    /** Identifies the start state across rounds. */
+    static final String STATE = "eef_state";
+    /** The expert's conversation, if it succeeded. */
+    static final String EXPERT = "eef_expert";
+
+    static final String SOLUTION = "eef_solution";
+    static final String RECOVERY = "eef_recovery";
+    static final String CONTINUATION = "eef_continuation";
+
+    /** Returns the entries of one restart, given its transcript. */
+    Map<String, String> of(int index, Trajectory played) {
+        Restart restart = restarts.get(index);
+        int previous = restart.replayed() - spacing;
+        Map<String, String> extra = new TreeMap<>();
+        extra.put(
+                STATE, Long.toHexString(new Seed(0).at(restart.opening().json()).bits()));
+        if (restart.expertSucceeded() && index == 0) {
+            extra.put(EXPERT, conversation(restart.expert(), restart.after(0)));
+        }
+        if (successes.get(index)) {
+            extra.put(CONTINUATION, conversation(played, restart.after(restart.replayed())));
+            if (previous < 0 || (isTried(previous) && !isSolved(previous))) {
+                extra.put(SOLUTION, conversation(played, restart.after(Math.max(0, previous))));
+            }
+        } else if (isSolved(previous)) {
+            extra.put(RECOVERY, "true");
+        }
+        return extra;
+    }
+
+    /** False if all episodes from the state were dropped. */
+    private boolean isTried(int replayed) {
+        return restarts.stream().anyMatch(restart -> restart.replayed() == replayed);
+    }
+
+    private boolean isSolved(int replayed) {
+        return IntStream.range(0, restarts.size())
+                .anyMatch(i -> restarts.get(i).replayed() == replayed && successes.get(i));
+    }
+
+    /** Returns a dataset row of a whole episode, in which the turns of the prefix {@code masked} have no loss. */
+    private static String conversation(Trajectory episode, ObjectNode masked) {
+        ObjectNode variables =
+                Chats.tree(EpisodeFormat.asOpening(new Chat(episode.opening().toString())));
+        ArrayNode messages = variables.withArray(Chats.MESSAGES).addAll(episode.messages());
+        for (int i = 0; i < masked.path(Chats.MESSAGES).size(); i++) {
+            if (messages.get(i).path(Chats.ROLE).asText().equals("assistant")) {
+                ((ObjectNode) messages.get(i)).put("weight", 0);
+            }
+        }
+        ObjectNode row = variables.objectNode();
+        row.set(Chats.MESSAGES, variables.remove(Chats.MESSAGES));
+        row.set(Chats.TOOLS, variables.remove(Chats.TOOLS));
+        return row.set("chat_template_kwargs", variables).toString();
+    }
+}

@@ -1,0 +1,46 @@
+package org.waggle.agents.maze;
+
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+
+/** One maze, written as its prompt: {@code 4,12,30,00} has size 4, the key at 12, the exit at 30 and starts at 00. */
+record Layout(int size, Cell key, Cell exit, Cell start) {
+    private static final Pattern FORMAT = Pattern.compile("([2-9]),(\\d\\d),(\\d\\d),(\\d\\d)");
+
+    static Layout parse(String text) {
+        Matcher parts = FORMAT.matcher(text);
+        Check.that(parts.matches(), "layout", text, "must be size,key,exit,start, such as 4,12,30,00");
+        Layout layout = new Layout(
+                Integer.parseInt(parts.group(1)),
+                Cell.parse(parts.group(2)),
+                Cell.parse(parts.group(3)),
+                Cell.parse(parts.group(4)));
+        Check.that(layout.isValid(), "layout", text, "must have three different cells within the grid");
+        return layout;
+    }
+
+    static Optional<Layout> drawn(int size, Seed seed) {
+        Function<String, Cell> cell = name -> new Cell(
+                (int) seed.at(name).at(0).below(size), (int) seed.at(name).at(1).below(size));
+        return Optional.of(new Layout(size, cell.apply("key"), cell.apply("exit"), cell.apply("start")))
+                .filter(Layout::isValid);
+    }
+
+    private boolean isValid() {
+        return Stream.of(key, exit, start)
+                        .filter(cell -> cell.isWithin(size))
+                        .distinct()
+                        .count()
+                == 3;
+    }
+
+    @Override
+    public String toString() {
+        return "%d,%s,%s,%s".formatted(size, key, exit, start);
+    }
+}

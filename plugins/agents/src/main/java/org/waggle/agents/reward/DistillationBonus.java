@@ -1,0 +1,153 @@
+package org.waggle.agents.reward;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Moments;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Scores;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.LearnedReward;
+import org.waggle.common.spi.StepContext;
+
+/**
+ * Random Distribution Distillation (arXiv:2505.11044). A predictor f is regressed on a fresh sample from N(mu(s),
+ * sigma² I) at every visit of an observation s, where mu is a fixed random network:
+ *
+ * <pre>b(s) = |f(s) - mu(s)|² / d</pre>
+ *
+ * A predictor that averages its n samples has E[b] = sigma² / n. With sigma = 0 this is Random Network Distillation
+ * (arXiv:1810.12894). As there, the bonus is divided by a running standard deviation, here that of all earlier bonuses.
+ * Both networks read {@link TextFeatures}, whose unit norm replaces observation normalization. The first step of a
+ * phase has no statistics, and so no bonus.
+ */
+@Doc("An exploration bonus for novel observations, by random distribution distillation (RDD).")
+public record DistillationBonus(
+        @Default("1") @Doc("Standard deviation of the targets, >= 0; 0 is random network distillation (RND).")
+        double sigma,
+
+        @Default("64") @Doc("Number of outputs of the target and the predictor, from 1 to 4096.")
+        int dimensions,
+
+        @Default("3e-4") @Doc("Adam learning rate of the predictor, > 0.")
+        double learningRate,
+
+        @Default("32") @Doc("Predictor updates per step, each on the targets of all of the step's visits, >= 1.")
+        int updates)
+        implements LearnedReward {
+    /**
+     * What it has learned.
+     *
+     * @param bonuses of all visits so far, before normalization
+     */
+    record State(byte[] target, byte[] predictor, Moments bonuses) {}
+
+    /** Validates the ranges. */
+    public DistillationBonus {
+        Check.that(sigma >= 0 && Double.isFinite(sigma), "sigma", sigma, "must be finite and >= 0");
+        Check.that(dimensions >= 1 && dimensions <= 4096, "dimensions", dimensions, "must be from 1 to 4096");
+        Check.that(learningRate > 0 && Double.isFinite(learningRate), "learning-rate", learningRate, "must be > 0");
+        Check.that(updates >= 1, "updates", updates, "must be >= 1");
+    }
+
+    @Override
+    public Scores score(Group group, byte[] state, StepContext context) {
+        Function<String, Double> bonus = state.length == 0 ? text -> 0.0 : normalized(Bytes.read(state, State.class));
+        Map<String, Double> known = new HashMap<>(Map.of("", 0.0));
+        return TurnScores.of(group.completions().stream()
+                .map(episode -> TurnTexts.of(episode).stream()
+                        .mapToDouble(text -> known.computeIfAbsent(text, bonus))
+                        .toArray()));
+    }
+
+    private static Function<String, Double> normalized(State state) {
+        Network target = Network.read(state.target());
+        Network predictor = Network.read(state.predictor());
+        double deviation = state.bonuses().deviation();
+        return text -> deviation > 0 ? bonus(target, predictor, TextFeatures.of(text)) / deviation : 0;
+    }
+
+    private static double bonus(Network target, Network predictor, TextFeatures input) {
+        double[] mean = target.apply(input);
+        double[] predicted = predictor.apply(input);
+        return IntStream.range(0, mean.length)
+                        .mapToDouble(i -> (predicted[i] - mean[i]) * (predicted[i] - mean[i]))
+                        .sum()
+                / mean.length;
+    }
+
+    @Override
+    public byte[] observe(ScoredGroup group, byte[] state, StepContext context) {
+        return Bytes.of(TurnTexts.of(group.group()).toList());
+    }
+
+    @Override
+    public byte[] after(byte[] state, List<byte[]> observations, StepContext context) {
+        SortedMap<String, Integer> visits = new TreeMap<>();
+        observations.forEach(texts ->
+                Stream.of(Bytes.read(texts, String[].class)).forEach(text -> visits.merge(text, 1, Integer::sum)));
+        if (visits.isEmpty()) {
+            return state;
+        }
+        State before = state.length == 0 ? initial(context.seed()) : Bytes.read(state, State.class);
+        Network target = Network.read(before.target());
+        Network predictor = Network.read(before.predictor());
+        Moments bonuses = before.bonuses();
+        int total = visits.values().stream().mapToInt(Integer::intValue).sum();
+        List<Network.Term> loss = new ArrayList<>();
+        for (Map.Entry<String, Integer> visit : visits.entrySet()) {
+            TextFeatures input = TextFeatures.of(visit.getKey());
+            int count = visit.getValue();
+            bonuses = bonuses.and(new Moments(count, bonus(target, predictor, input), 0));
+            double[] goal = meanOfSamples(
+                    target.apply(input), count, context.seed().at("targets").at(loss.size()));
+            loss.add(squaredError(input, goal, (double) count / total));
+        }
+        for (int update = 0; update < updates; update++) {
+            predictor.update(loss, learningRate);
+        }
+        return Bytes.of(new State(before.target(), predictor.bytes(), bonuses));
+    }
+
+    private State initial(Seed seed) {
+        return new State(
+                Network.random(dimensions, seed.at("target")).bytes(),
+                Network.random(dimensions, seed.at("predictor")).bytes(),
+                Moments.NONE);
+    }
+
+    /** The squared errors against n samples have the gradient of n errors against their mean. */
+    private double[] meanOfSamples(double[] mean, int visits, Seed seed) {
+        double[] sampled = mean.clone();
+        for (int visit = 0; visit < visits; visit++) {
+            Seed own = seed.at(visit);
+            Arrays.setAll(sampled, i -> sampled[i] + sigma * own.at(i).normal() / visits);
+        }
+        return sampled;
+    }
+
+    private static Network.Term squaredError(TextFeatures input, double[] goal, double weight) {
+        return new Network.Term(
+                input,
+                output -> IntStream.range(0, goal.length)
+                        .mapToDouble(i -> 2 * weight * (output[i] - goal[i]) / goal.length)
+                        .toArray());
+    }
+
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of();
+    }
+}
