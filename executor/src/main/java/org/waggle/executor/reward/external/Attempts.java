@@ -29,7 +29,7 @@ import org.waggle.executor.guard.TimeLeft;
  */
 record Attempts(String url, int timeoutSeconds, int retries) {
     /** By default Java offers HTTP/2 with every request that isn't encrypted, and uvicorn then drops the body. */
-    private static final HttpClient CLIENT = HttpClient.newBuilder()
+    static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
             .build();
@@ -42,7 +42,6 @@ record Attempts(String url, int timeoutSeconds, int retries) {
     /** From this timeout on, silent retries would look like a hang. */
     private static final int LOGGED_TIMEOUT_SECONDS = 60;
 
-    private static final long LARGEST_REPLY = 1 << 24;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVER_ERROR = 500;
@@ -61,13 +60,14 @@ record Attempts(String url, int timeoutSeconds, int retries) {
                 .build();
         try {
             return Failsafe.with(policy(new Backoff(retries, seed)), attempt)
-                    .get(() -> CLIENT.send(request, any -> new LimitedBody(LARGEST_REPLY)));
+                    .get(() -> CLIENT.send(request, any -> new LimitedBody(Service.MAX_RESPONSE_SIZE)));
         } catch (FailsafeException e) {
             if (e.getCause() instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
             if (isTooLong(e.getCause())) {
-                throw RunException.input("Cannot call %s: its response has more than %,d bytes", url, LARGEST_REPLY);
+                throw RunException.input(
+                        "Cannot call %s: its response has more than %,d bytes", url, Service.MAX_RESPONSE_SIZE);
             }
             throw RunException.input("Cannot call %s: %s after %d attempts", url, reason(e), retries + 1);
         }

@@ -2,6 +2,7 @@ package org.waggle.executor.reward.external;
 
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -33,6 +34,9 @@ import org.waggle.common.failure.Secrets;
  * @param retries further attempts after a transient failure, at least 0
  */
 public record Service(String url, Map<String, String> headers, int timeoutSeconds, int retries) {
+    /** The most bytes that are read of a server's response. */
+    public static final int MAX_RESPONSE_SIZE = 1 << 24;
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
     private static final int OK = 200;
     private static final Set<Integer> REJECTED_CREDENTIALS = Set.of(401, 403);
@@ -76,7 +80,9 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
      * @throws RunException if there is no response; of kind RESOURCE if an environment variable is missing or invalid
      */
     public HttpResponse<String> post(String json) {
-        return send(request().header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)), json);
+        return send(
+                withHeaders(target().header("Content-Type", "application/json")).POST(BodyPublishers.ofString(json)),
+                json);
     }
 
     /** As {@link #post}, for a GET request. */
@@ -84,7 +90,21 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         return send(request(), url);
     }
 
-    private HttpRequest.Builder request() {
+    /** Returns this JVM's HTTP client, for protocols other than {@link #post}. */
+    public static HttpClient client() {
+        return Attempts.CLIENT;
+    }
+
+    /**
+     * Returns a GET request with the expanded URL and headers.
+     *
+     * @throws RunException of kind RESOURCE if an environment variable is missing or invalid
+     */
+    public HttpRequest.Builder request() {
+        return withHeaders(target());
+    }
+
+    private HttpRequest.Builder target() {
         URI target = parse(expandedUrl())
                 .filter(uri -> uri.getHost() != null)
                 .orElseThrow(() -> new RunException(
@@ -94,8 +114,12 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         return HttpRequest.newBuilder(target);
     }
 
-    private HttpResponse<String> send(HttpRequest.Builder request, String content) {
+    private HttpRequest.Builder withHeaders(HttpRequest.Builder request) {
         headers.forEach((name, value) -> add(request, name, value));
+        return request;
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request, String content) {
         return attempts().send(request.build(), new Seed(content.hashCode()));
     }
 

@@ -1,0 +1,47 @@
+package org.waggle.executor.episode;
+
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Episode;
+import org.waggle.executor.guard.UserClasses;
+
+/** A class that implements {@link Environment}, by its name. */
+@Doc("A custom class (add its jar with --jars) that implements Environment.")
+public record JavaEnvironment(
+        @Doc("Fully qualified name of a public class with a public no-argument constructor; instantiated once per JVM.")
+        String className)
+        implements Environment {
+    /** Instantiates the class, to reject a wrong one early. */
+    public JavaEnvironment {
+        instance(className);
+    }
+
+    @Override
+    public Episode open(Problem problem, Seed group, int sample) {
+        return instance(className).open(problem, group, sample);
+    }
+
+    @Override
+    public boolean hasTimeLimit() {
+        return instance(className).hasTimeLimit();
+    }
+
+    @Override
+    public boolean takesSourceColumns() {
+        return instance(className).takesSourceColumns();
+    }
+
+    @Override
+    public List<Map<String, String>> annotate(Group group, List<Episode> episodes) {
+        return instance(className).annotate(group, episodes);
+    }
+
+    private static Environment instance(String className) {
+        return UserClasses.instance(className, Environment.class, Environment.class.getName());
+    }
+}

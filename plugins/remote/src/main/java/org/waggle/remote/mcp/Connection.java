@@ -1,0 +1,21 @@
+package org.waggle.remote.mcp;
+
+import io.modelcontextprotocol.spec.McpClientTransport;
+import java.util.concurrent.CompletableFuture;
+
+/** The way to an MCP server. */
+sealed interface Connection extends AutoCloseable permits HttpConnection, StdioConnection {
+    /** Returns the server's name for messages, without secrets. */
+    String name();
+
+    McpClientTransport transport();
+
+    /** Completes with the reason once the server is known to be unusable. */
+    CompletableFuture<String> lost();
+
+    /** Describes a failure of the transport, without secrets. */
+    String describe(Throwable failure);
+
+    @Override
+    void close();
+}

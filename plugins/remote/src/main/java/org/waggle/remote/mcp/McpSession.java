@@ -1,0 +1,127 @@
+package org.waggle.remote.mcp;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.modelcontextprotocol.client.McpAsyncClient;
+import io.modelcontextprotocol.client.McpClient;
+import io.modelcontextprotocol.json.McpJsonMapper;
+import io.modelcontextprotocol.json.jackson2.JacksonMcpJsonMapper;
+import io.modelcontextprotocol.json.schema.JsonSchemaValidator.ValidationResponse;
+import io.modelcontextprotocol.spec.McpError;
+import io.modelcontextprotocol.spec.McpSchema;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.waggle.common.data.ToolCall;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+import org.waggle.executor.guard.Background;
+import org.waggle.executor.reward.external.Service;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** A client's session with one MCP server, for any number of threads. Every wait is bounded by the timeout. */
+final class McpSession implements AutoCloseable {
+    private static final McpJsonMapper JSON = new JacksonMcpJsonMapper(new ObjectMapper());
+
+    private final Mcp settings;
+    private final Duration timeout;
+    private final Connection connection;
+    private final McpAsyncClient client;
+    private final Sinks.One<String> lost = Sinks.one();
+    private final CompletableFuture<List<McpSchema.Tool>> tools;
+    private volatile boolean failed;
+
+    /** Starts to connect, without waiting. */
+    McpSession(Mcp settings) {
+        this.settings = settings;
+        this.timeout = Duration.ofSeconds(settings.timeoutSeconds());
+        this.connection = settings.command().isEmpty()
+                ? new HttpConnection(
+                        new Service(settings.url(), settings.headers(), settings.timeoutSeconds(), 0), JSON)
+                : new StdioConnection(settings.command(), JSON);
+        var unused = connection.lost().thenAccept(lost::tryEmitValue);
+        this.client = McpClient.async(connection.transport())
+                .clientInfo(McpSchema.Implementation.builder("waggle", "1").build())
+                .initializationTimeout(timeout)
+                .requestTimeout(timeout)
+                // Results are passed on as text. The SDK's own validator needs a json-schema-validator newer than ours.
+                .enableCallToolSchemaCaching(false)
+                .jsonSchemaValidator((schema, content) -> ValidationResponse.asValid(Json.line(content)))
+                .build();
+        this.tools = bounded("start", client.listTools().map(McpSchema.ListToolsResult::tools));
+    }
+
+    /** Returns the schemas of the recipe's tools. */
+    List<String> toolSchemas() {
+        Map<String, String> offered = new LinkedHashMap<>();
+        for (McpSchema.Tool tool : Background.await(tools)) {
+            String description = Objects.requireNonNullElse(tool.description(), "");
+            offered.put(tool.name(), Chats.toolSchema(tool.name(), description, Json.line(tool.inputSchema())));
+        }
+        if (offered.isEmpty()) {
+            throw RunException.input("Cannot use MCP server %s: it has no tools", connection.name());
+        }
+        if (!offered.keySet().containsAll(settings.tools())) {
+            throw RunException.input(
+                    "Invalid tools: %s (MCP server %s has %s)", settings.tools(), connection.name(), offered.keySet());
+        }
+        return settings.tools().isEmpty()
+                ? List.copyOf(offered.values())
+                : settings.tools().stream().map(offered::get).toList();
+    }
+
+    /**
+     * Calls a tool. Errors that the server reports are results.
+     *
+     * @throws RunException if the server does not respond
+     */
+    ToolResult call(ToolCall call) {
+        Background.await(tools);
+        McpSchema.CallToolRequest request = McpSchema.CallToolRequest.builder(call.name())
+                .arguments(JSON, call.arguments())
+                .build();
+        Mono<ToolResult> result = client.callTool(request)
+                .map(ToolResult::of)
+                .onErrorResume(McpError.class, error -> Mono.just(new ToolResult(connection.describe(error), true)));
+        return Background.await(bounded("call %s on".formatted(call.name()), result));
+    }
+
+    private <T> CompletableFuture<T> bounded(String action, Mono<T> request) {
+        Mono<T> loss = lost.asMono().flatMap(reason -> Mono.error(failure(action, reason)));
+        return Mono.firstWithSignal(loss, request.single().timeout(timeout))
+                .onErrorMap(thrown -> thrown instanceof RunException ? thrown : failure(action, reason(thrown)))
+                .doOnError(thrown -> failed = true)
+                .toFuture();
+    }
+
+    private String reason(Throwable thrown) {
+        return McpError.findRootCause(thrown) instanceof TimeoutException
+                ? "no response within %d s (timeout-seconds)".formatted(timeout.toSeconds())
+                : connection.describe(thrown);
+    }
+
+    private RunException failure(String action, String reason) {
+        return RunException.input("Cannot %s MCP server %s: %s", action, connection.name(), reason);
+    }
+
+    /** Returns whether the server has listed its tools. */
+    boolean hasStarted() {
+        return tools.isDone() && !tools.isCompletedExceptionally();
+    }
+
+    /** Returns whether the server has died or left a request without a response. */
+    boolean hasFailed() {
+        return failed || connection.lost().isDone();
+    }
+
+    /** The client holds nothing but the connection. */
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

@@ -1,0 +1,161 @@
+package org.waggle.remote.mcp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.guard.Background;
+import org.waggle.executor.reward.external.Service;
+
+/** A child process that reads and writes lines. It and its descendants end with {@link #close}, or with the JVM. */
+final class ServerProcess implements AutoCloseable {
+    /** Kills a process tree when its input ends, which happens even if the JVM is killed and runs no hooks. */
+    private static final String WATCHDOG = """
+        trap '' HUP INT TERM
+        end() { for child in $(pgrep -P "$1"); do end "$child"; done; kill -9 "$1"; }
+        read -r line
+        end "$0"
+        """;
+
+    private static final int KEPT_CHARACTERS = 400;
+    private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::closeAll, "waggle-mcp-shutdown"));
+    }
+
+    private final Process process;
+    private final Writer input;
+    private final CompletableFuture<String> lost = new CompletableFuture<>();
+    private final AtomicReference<String> errors = new AtomicReference<>("");
+
+    /** A write blocks while the server is busy, which must not hold a caller past its timeout. */
+    private final ExecutorService writer = Background.pool("waggle-mcp-stdin", 1);
+
+    /** Starts the process, whose lines go to the consumer on another thread. */
+    ServerProcess(List<String> command, Consumer<String> lines) {
+        process = start(command);
+        input = process.outputWriter(UTF_8);
+        RUNNING.add(this);
+        ExecutorService readers = Background.pool("waggle-mcp-output", 2);
+        CompletableFuture<Void> drained = CompletableFuture.allOf(
+                CompletableFuture.runAsync(() -> readLines(lines), readers),
+                CompletableFuture.runAsync(this::readErrors, readers));
+        readers.shutdown();
+        // A descendant may keep the streams open.
+        var unused = process.onExit()
+                .thenCompose(ended -> drained.completeOnTimeout(null, 1, TimeUnit.SECONDS))
+                .whenComplete((done, failure) -> lost.complete(exitReason()));
+    }
+
+    private static Process start(List<String> command) {
+        Process server = launch(command);
+        try {
+            Process watchdog = launch(List.of("/bin/sh", "-c", WATCHDOG, String.valueOf(server.pid())));
+            var unused = server.onExit().thenRun(watchdog::destroyForcibly);
+            return server;
+        } catch (RunException e) {
+            server.destroyForcibly();
+            throw e;
+        }
+    }
+
+    private static Process launch(List<String> command) {
+        try {
+            return new ProcessBuilder(command).start();
+        } catch (IOException e) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot start the MCP server: %s (command lists a program that every executor has, then its arguments)"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Completes with the reason when the process has exited or its output has become unreadable. */
+    CompletableFuture<String> lost() {
+        return lost;
+    }
+
+    private String exitReason() {
+        String last = OneLine.of(String.valueOf(errors.get()).strip());
+        return "it exited with code " + process.exitValue() + (last.isEmpty() ? "" : "; standard error: " + last);
+    }
+
+    /** Queues a line. If the process has stopped reading, the caller sees its exit or a timeout. */
+    void send(String line) {
+        var unused = writer.submit(() -> {
+            input.append(line).append('\n').flush();
+            return true;
+        });
+    }
+
+    private void readLines(Consumer<String> lines) {
+        StringBuilder line = new StringBuilder();
+        try (Reader output = process.inputReader(UTF_8)) {
+            for (int character = output.read(); character >= 0; character = output.read()) {
+                if (character == '\n') {
+                    lines.accept(line.toString());
+                    line.setLength(0);
+                } else if (line.append((char) character).length() > Service.MAX_RESPONSE_SIZE) {
+                    lost.complete("it sent more than %,d characters".formatted(Service.MAX_RESPONSE_SIZE));
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            lost.complete("its output is unreadable: " + e.getMessage());
+        }
+    }
+
+    private void readErrors() {
+        char[] buffer = new char[KEPT_CHARACTERS];
+        try (Reader output = process.errorReader(UTF_8)) {
+            for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
+                String text = errors.get() + new String(buffer, 0, count);
+                errors.set(text.substring(Math.max(0, text.length() - KEPT_CHARACTERS)));
+            }
+        } catch (IOException e) {
+            errors.set("unreadable: " + e.getMessage());
+        }
+    }
+
+    /** Closes the input, on which servers exit, and kills what is left after a second. */
+    private CompletableFuture<?> stop() {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        var unused = writer.submit(() -> {
+            input.close();
+            return true;
+        });
+        return exit().thenCompose(ended -> {
+            process.toHandle().destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+            RUNNING.remove(this);
+            return exit();
+        });
+    }
+
+    private CompletableFuture<Process> exit() {
+        return process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        stop().join();
+    }
+
+    private static void closeAll() {
+        RUNNING.stream().map(ServerProcess::stop).toList().forEach(CompletableFuture::join);
+    }
+}

@@ -1,0 +1,120 @@
+package org.waggle.remote.openenv;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.waggle.common.data.Observation;
+import org.waggle.common.data.Outcome;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+
+/** Converts turns to OpenEnv's actions, and its responses to outcomes. */
+record Messages(OpenEnv settings) {
+    private static final String DATA = "data";
+    private static final String REWARD = "reward";
+
+    /** Returns the action for a turn's text; empty if it should be a JSON object and is not. */
+    Optional<ObjectNode> action(String text) {
+        if (!settings.actionField().isEmpty()) {
+            return Optional.of(JsonNodeFactory.instance.objectNode().put(settings.actionField(), text));
+        }
+        try {
+            return Json.parse(text) instanceof ObjectNode action ? Optional.of(action) : Optional.empty();
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the text of the response to a reset. */
+    String firstObservation(JsonNode response) {
+        return text(result("reset", response));
+    }
+
+    /** Returns the outcome of a step. An action that the server rejects is an observation, unless the recipe erred. */
+    Outcome outcome(JsonNode response) {
+        List<JsonNode> errors = validationErrors(response);
+        if (!errors.isEmpty() && errors.stream().allMatch(this::isThePolicysError)) {
+            return rejected(settings.service().redact(describe(errors)));
+        }
+        JsonNode result = result("step", response);
+        boolean done = result.path("done").asBoolean();
+        String text = text(result);
+        List<Observation> observations = done && text.isEmpty() ? List.of() : List.of(Observation.user(text));
+        return new Outcome(observations, rewards(result.path(REWARD)), done, false);
+    }
+
+    static Outcome rejected(String reason) {
+        return Outcome.of(List.of(new Observation("user", "", "Error: " + reason, true)));
+    }
+
+    private static List<JsonNode> validationErrors(JsonNode response) {
+        return Session.errorCode(response).equals("VALIDATION_ERROR")
+                ? Json.elements(response.path(DATA).path("errors")).toList()
+                : List.of();
+    }
+
+    /** With an {@code action-field}, the policy chooses only that field's value. */
+    private boolean isThePolicysError(JsonNode error) {
+        return settings.actionField().isEmpty()
+                || (error.path("loc").path(0).asText().equals(settings.actionField())
+                        && !error.path("type").asText().equals("extra_forbidden"));
+    }
+
+    private static String describe(List<JsonNode> errors) {
+        return errors.stream()
+                .map(error ->
+                        Json.elements(error.path("loc")).map(JsonNode::asText).collect(Collectors.joining(".")) + ": "
+                                + error.path("msg").asText())
+                .collect(Collectors.joining("; "));
+    }
+
+    private JsonNode result(String request, JsonNode response) {
+        List<JsonNode> errors = validationErrors(response);
+        if (!errors.isEmpty()) {
+            String hint = request.equals("step") ? " (compare action-field with the server's /schema)" : "";
+            throw failure(request + " failed: ", describe(errors) + hint);
+        }
+        if (!Session.errorCode(response).isEmpty()) {
+            throw failure(
+                    request + " failed: ", response.path(DATA).path("message").asText());
+        }
+        if (!response.path(DATA).path("observation").isObject()) {
+            throw failure("the response to %s has no observation: ".formatted(request), response);
+        }
+        return response.path(DATA);
+    }
+
+    private String text(JsonNode result) {
+        ObjectNode observation = (ObjectNode) result.path("observation");
+        if (settings.observationField().isEmpty()) {
+            return observation.deepCopy().without("metadata").toString();
+        }
+        JsonNode field = observation.at("/" + settings.observationField().replace('.', '/'));
+        if (field.isMissingNode()) {
+            throw failure(
+                    "the observation has no %s (observation-field); its fields are "
+                            .formatted(settings.observationField()),
+                    observation.properties().stream().map(Map.Entry::getKey).collect(Collectors.joining(", ")));
+        }
+        return field.isContainerNode() ? field.toString() : field.asText("");
+    }
+
+    private Map<String, Double> rewards(JsonNode reward) {
+        if (reward.isNumber() || reward.isBoolean()) {
+            return Map.of(REWARD, reward.asDouble());
+        }
+        if (reward.isNull() || reward.isMissingNode()) {
+            return Map.of();
+        }
+        throw failure("the reward is not a number: ", reward);
+    }
+
+    private RunException failure(String reason, Object fromServer) {
+        return Session.failure(settings.service(), reason + settings.service().excerpt(fromServer.toString()));
+    }
+}

@@ -1,0 +1,5 @@
+/** The client of OpenEnv's WebSocket protocol. */
+@NullMarked
+package org.waggle.remote.openenv;
+
+import org.jspecify.annotations.NullMarked;

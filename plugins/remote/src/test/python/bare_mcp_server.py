@@ -1,0 +1,33 @@
+"""An MCP server without the package, which starts at once. It logs to standard output, and breaks the protocol on request."""
+
+import json
+import os
+import sys
+import time
+
+TOOLS = [{"name": name, "inputSchema": {"type": "object"}} for name in ("pid", "hang", "flood", "reject", "table")]
+
+
+def call(tool):
+    if tool == "hang":
+        time.sleep(600)
+    if tool == "reject":
+        return {"error": {"code": -32602, "message": "bad arguments"}}
+    if tool == "table":
+        return {"result": {"content": [], "structuredContent": {"rowCount": 2}}}
+    text = "x" * (1 << 24) if tool == "flood" else str(os.getpid())
+    return {"result": {"content": [{"type": "text", "text": text}]}}
+
+
+def respond(method, params):
+    if method == "initialize":
+        info = {"name": "bare", "version": "1"}
+        return {"result": {"protocolVersion": params["protocolVersion"], "capabilities": {"tools": {}}, "serverInfo": info}}
+    return {"result": {"tools": TOOLS}} if method == "tools/list" else call(params["name"])
+
+
+print("Starting up", flush=True)
+for request in map(json.loads, sys.stdin):
+    if "id" in request:
+        response = respond(request["method"], request.get("params"))
+        print(json.dumps({"jsonrpc": "2.0", "id": request["id"], **response}), flush=True)
