@@ -17,6 +17,9 @@ from model import Numbers  # noqa: E402
 
 sys.modules["recording"] = without_recording
 
+# On a GPU, all slots of a step attend in one call.
+NO_RUNS = torch.empty(2, 0, dtype=torch.int64)
+
 
 @dataclass(frozen=True)
 class Shape:

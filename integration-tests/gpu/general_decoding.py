@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Decodes on the general path in bfloat16 on a simulated GPU, which fails on a tensor of the wrong device or dtype.
 
-Prints a line of JSON: the synchronizations of a prefill and a step, and the largest difference of the entropies from
-float32 on the CPU. The model is GPT-2, with a sliding window in its second layer and a soft cap in its third.
+Prints a line of JSON: the synchronizations of a prefill, an append and a step, and the largest difference of the
+entropies from float32 on the CPU. The model is GPT-2, with a sliding window in its second layer and a soft cap in its
+third.
 """
 
 import json
@@ -43,7 +44,7 @@ def random_weights() -> dict[str, Tensor]:
     square = [HIDDEN, HIDDEN]
     layer = {"ln_1": [HIDDEN], "attn.c_attn": [HIDDEN, 3 * HIDDEN], "attn.c_proj": square}
     layer |= {"ln_2": [HIDDEN], "mlp.c_fc": square, "mlp.c_proj": square}
-    shapes = {"wte": [VOCABULARY, HIDDEN], "wpe": [PROMPT + 1, HIDDEN], "ln_f": [HIDDEN]}
+    shapes = {"wte": [VOCABULARY, HIDDEN], "wpe": [PROMPT + 2, HIDDEN], "ln_f": [HIDDEN]}
     shapes |= {f"h.{i}.{name}": shape for i in range(LAYERS) for name, shape in layer.items()}
     weights = {f"transformer.{name}.weight": 0.2 * torch.randn(shape) + (len(shape) == 1) for name, shape in shapes.items()}
     return weights | {"lm_head.weight": weights["transformer.wte.weight"]}
@@ -62,7 +63,9 @@ def entropies(dtype: torch.dtype, to_device: Callable[[Tensor], Tensor]) -> Tens
         api.seat(cache, prompts, torch.arange(ROWS).repeat(2, 1), PROMPT)
         cache = [api.grow(entry, 64) for entry in cache]
         api.move(cache, torch.tensor([[0, 1], [1, 0]]), PROMPT)
-        network_api.step(cache, *model, 32, *sampling, engine.feed(VOCABULARY, ROWS, PROMPT), out)
+        appended = torch.stack([torch.arange(16), torch.full([16], PROMPT)])
+        network_api.append(cache, appended, torch.tensor([[row, PROMPT, row, row + 1] for row in range(ROWS)]), *model)
+        network_api.step(cache, *model, 32, engine.NO_RUNS, *sampling, engine.feed(VOCABULARY, ROWS, PROMPT + 1), out)
     return out[3]
 
 

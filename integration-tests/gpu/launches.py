@@ -35,7 +35,7 @@ def step(shape: engine.Shape, rows: int) -> tuple[int, int]:
     with torch.no_grad(), Simulated():
         api.step(
             OnDevice(cache), OnDevice(last), weights, OnDevice(model.frequencies), model.numbers, 1e-5,
-            True, 32, False, none, filters, 1.0, False, False, fed, out, nothing,
+            True, 32, engine.NO_RUNS, False, none, filters, 1.0, False, False, fed, out, nothing,
         )  # fmt: skip
     return ASKED.kernels.total(), ASKED.waits.total()
 

@@ -53,8 +53,11 @@ class Tuned:
     def prefill(self, ids: Tensor, lengths: Tensor) -> list[Tensor]:
         return api.prefill(ids, lengths, self.weights, *self.constants, 1.0)
 
+    def append(self, cache: list[Tensor], tokens: Tensor, spans: Tensor) -> None:
+        api.append(cache, tokens, spans, self.weights, *self.constants, 1.0)
+
     def step(self, cache: list[Tensor], used: int, *sampling: Any) -> None:
-        api.step(*cache, self.weights, *self.constants, 1.0, True, used, False, *sampling, torch.empty(0))
+        api.step(*cache, self.weights, *self.constants, 1.0, True, used, engine.NO_RUNS, False, *sampling, torch.empty(0))
 
 
 class General:
@@ -78,10 +81,13 @@ class General:
     def prefill(self, ids: Tensor, lengths: Tensor) -> list[Tensor]:
         return self.script.prefill(ids, lengths, self.weights, *self.constants)
 
+    def append(self, cache: list[Tensor], tokens: Tensor, spans: Tensor) -> None:
+        self.script.append(cache, tokens, spans, self.weights, *self.constants)
+
     def step(self, cache: list[Tensor], used: int, *sampling: Any) -> None:
         for i in range(len(cache)):
             cache[i] = api.grow(cache[i], used)
-        self.script.step(cache, self.weights, *self.constants, used, *sampling)
+        self.script.step(cache, self.weights, *self.constants, used, engine.NO_RUNS, *sampling)
 
 
 def network_api(script: Json) -> ModuleType:
@@ -116,15 +122,19 @@ def scoring_peak(model: Tuned | General, batch: Json, values: int, has_lm_head: 
 
 
 def decoding_peak(model: Tuned | General, sizes: Json) -> int:
-    """Refills and moves all slots of a full cache, then samples with every filter. Includes the cache."""
+    """Refills and moves all slots of a full cache, appends, and samples with every filter. Includes the cache."""
     (rows, length), (slots, tokens) = sizes["ids"], sizes["cache"]
     prompts = torch.zeros(rows, length, dtype=torch.int64), torch.full([rows], length)
+    appended, span = sizes["append"]
+    # Spans are computed one at a time, so one at the end of a slot stands for all.
+    spans = torch.tensor([[0, tokens - span, 0, span]])
     seats = torch.zeros(2, slots, dtype=torch.int64)
     sampling = meta(1, torch.int64), torch.tensor([2, 0.1, 0.1]), 1.0, False, True
     with torch.no_grad(), Allocations() as counted:
         cache = api.empty_cache(model.prefill(*prompts), slots, tokens, model.fixed_cache)
         api.seat(cache, model.prefill(*prompts), seats, length)
         api.move(cache, seats, tokens)
+        model.append(cache, torch.zeros(2, appended, dtype=torch.int64), spans)
         model.step(cache, tokens, *sampling, engine.feed(1, slots, 0), torch.empty(4, slots))
     return counted.peak
 

@@ -18,6 +18,7 @@ from torch.jit._script import script  # PyTorch 2.16 no longer exports it from t
 import engine  # before the script's own files
 import api
 import decoding
+from attention import unpack_runs
 from model import decoder
 from sampling import Sampling
 
@@ -54,7 +55,7 @@ def drawn(model: engine.Model, cache: Tensor, last: Tensor, position: int) -> Te
     fed = engine.feed(model.shape.vocabulary, rows, position)
     used = 32 * (position // 32 + 1)
     named = (cache, last, weights, model.frequencies, model.numbers, 1e-5)
-    STEP(*named, True, used, False, none, filters, 1.0, False, False, fed, out, none)
+    STEP(*named, True, used, engine.NO_RUNS, False, none, filters, 1.0, False, False, fed, out, none)
     return out
 
 
@@ -125,7 +126,7 @@ def decode(name: str, rows: int, places: int, device: str) -> None:
         for flash in (False, True):
 
             def step(flash: bool = flash) -> Tensor:
-                return NEXT_TOKENS(fed, cache, last, True, places, flash, named, how)
+                return NEXT_TOKENS(fed, cache, last, True, places, unpack_runs(engine.NO_RUNS), flash, named, how)
 
             outcomes.append(step())
             spent = milliseconds(graph(step), device)

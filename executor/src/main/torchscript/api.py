@@ -10,7 +10,7 @@ import torch
 from torch import Tensor
 
 from adapters import add_adapter, by_matrix, replace_whole, values_gradient
-from attention import unpack
+from attention import unpack, unpack_runs
 from decoding import append_tokens, next_tokens, prefill_prompts, weights_for_decoding
 from fixed_cache import like_cache
 from head import gradient_norms, lm_head
@@ -287,6 +287,7 @@ def step(
     eps: float,
     advance: bool,  # feed the tokens first, but leave the last hidden state where keep is positive
     used: int,  # no position from there on is read
+    runs: Tensor,  # [2, n]: see Runs; a cache of fixed length ignores them
     flash: bool,  # see decode_into()
     ends: Tensor,  # see Sampling, as the next four
     filters: Tensor,
@@ -303,11 +304,11 @@ def step(
     if recorded.size(0) == 0:
         # The one transfer each way; float32 has all tokens and positions exactly.
         fed = feed.to(device=cache.device, non_blocking=True)
-        out.copy_(next_tokens(fed, cache, last, advance, used, flash, model, how))
+        out.copy_(next_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model, how))
         return -1
     fed, drawn = recorded.split([5, 4])
     recording = begin_recording(cache)
-    drawn.copy_(next_tokens(fed, cache, last, advance, used, flash, model, how))
+    drawn.copy_(next_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model, how))
     end_recording(recording)
     replay_step(recording, feed, out, recorded)
     return recording

@@ -42,6 +42,20 @@ class PackedBatch(NamedTuple):
     blocks: Optional[QueryBlocks]  # on a GPU
 
 
+class Runs(NamedTuple):
+    """Consecutive slots of a step that attend in one call; KeyRuns.java cuts them. Empty for one call over all slots."""
+
+    slots: List[int]  # how many each run has
+    keys: List[int]  # how many they read
+
+
+def unpack_runs(table: Tensor) -> Runs:
+    """The runs of a table [2, n] on the CPU."""
+    slots: List[int] = table[0].tolist()
+    keys: List[int] = table[1].tolist()
+    return Runs(slots, keys)
+
+
 def layer_attention(config: Config, layer: int) -> Attention:
     """The attention of a layer of a Llama-like decoder."""
     return Attention(config.heads, config.kv_heads, config.attention_scale, config.windows[layer], 0.0)
@@ -168,6 +182,23 @@ def cache_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attentio
     group = how.heads // K
     added = mask.expand(R, K if q.is_cuda else 1, group, N)
     return F.scaled_dot_product_attention(q.reshape(R, K, group, D), k, v, added, scale=how.scale).reshape(R, -1)
+
+
+def runs_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, runs: Runs, how: Attention) -> Tensor:
+    """cache_attention() of one run at a time. The mask must allow each slot, also an idle one, a key that its run reads."""
+    if len(runs.slots) == 0:
+        return cache_attention(q, k, v, mask, how)
+    qs, ks, vs, masks = q.split(runs.slots), k.split(runs.slots), v.split(runs.slots), mask.split(runs.slots)
+    parts: List[Tensor] = []
+    for i, n in enumerate(runs.keys):
+        own = [qs[i], ks[i].narrow(2, 0, n), vs[i].narrow(2, 0, n), masks[i].narrow(3, 0, n)]
+        if runs.slots[i] * how.kv_heads > 1:
+            parts.append(cache_attention(own[0], own[1], own[2], own[3], how))
+        else:
+            # A lone product would be split among the threads, which rounds differently.
+            own = [x.expand([2] + list(x.size()[1:])) for x in own]
+            parts.append(cache_attention(own[0], own[1], own[2], own[3], how)[:1])
+    return torch.cat(parts)
 
 
 def eager_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attention) -> Tensor:

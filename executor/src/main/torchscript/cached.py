@@ -11,7 +11,7 @@ from typing import Dict, List, NamedTuple
 import torch
 from torch import Tensor
 
-from attention import Attention, cache_attention, cache_mask, prompt_attention
+from attention import Attention, Runs, cache_mask, prompt_attention, runs_attention
 from spans import Span, attend_spans
 
 
@@ -27,24 +27,31 @@ class Cache(NamedTuple):
     length: int  # keys that attention reads
     masks: Dict[int, Tensor]  # by window, shared by the layers
     spans: List[Span]  # empty except in an append
+    runs: Runs  # empty except in a step
+
+
+def no_runs() -> Runs:
+    none: List[int] = []
+    return Runs(none, none)
 
 
 def prefill_cache(valid: Tensor, to_rows: Tensor, from_rows: Tensor) -> Cache:
     entries: List[Tensor] = []
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    return Cache(True, valid, entries, to_rows, from_rows, to_rows[:0], valid.size(1), masks, spans)
+    return Cache(True, valid, entries, to_rows, from_rows, to_rows[:0], valid.size(1), masks, spans, no_runs())
 
 
 def append_cache(entries: List[Tensor], spans: List[Span], positions: Tensor) -> Cache:
     masks: Dict[int, Tensor] = {}
-    return Cache(False, positions.unsqueeze(0) >= 0, entries, positions[:0], positions[:0], positions[:0], 0, masks, spans)
+    none = positions[:0]
+    return Cache(False, positions.unsqueeze(0) >= 0, entries, none, none, none, 0, masks, spans, no_runs())
 
 
-def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int) -> Cache:
+def step_cache(entries: List[Tensor], positions: Tensor, advancing: Tensor, length: int, runs: Runs) -> Cache:
     masks: Dict[int, Tensor] = {}
     spans: List[Span] = []
-    return Cache(False, advancing.unsqueeze(1), entries, positions[:0], positions[:0], positions, length, masks, spans)
+    return Cache(False, advancing.unsqueeze(1), entries, positions[:0], positions[:0], positions, length, masks, spans, runs)
 
 
 def as_rows(x: Tensor, cache: Cache) -> Tensor:
@@ -88,5 +95,7 @@ def attend_cached(q: Tensor, k: Tensor, v: Tensor, cache: Cache, how: Attention)
     keys.scatter_(2, index, k.unsqueeze(2))
     values.scatter_(2, index, v.unsqueeze(2))
     if how.window not in cache.masks:
-        cache.masks[how.window] = cache_mask(cache.positions, cache.length, how.window, keys)
-    return cache_attention(q, keys[:, :, : cache.length], values[:, :, : cache.length], cache.masks[how.window], how)
+        # An idle slot attends to its first key.
+        cache.masks[how.window] = cache_mask(cache.positions * cache.valid[:, 0], cache.length, how.window, keys)
+    keys, values = keys[:, :, : cache.length], values[:, :, : cache.length]
+    return runs_attention(q, keys, values, cache.masks[how.window], cache.runs, how)

@@ -5,7 +5,7 @@ from typing import List, Tuple
 import torch
 from torch import Tensor
 
-from attention import cache_attention, cache_masks, layer_attention, prompt_attention
+from attention import Runs, cache_masks, layer_attention, prompt_attention, runs_attention
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
 from layers import feed_forward, head_norms, linear, rms_norm, rotary_angles, rotate, scaled
@@ -62,10 +62,11 @@ def append_tokens(tokens: Tensor, spans: List[Span], cache: Tensor, last: Tensor
     store_last(last, rms_norm(x, model.norm, config.eps), spans)
 
 
-def decode_tokens(ids: Tensor, positions: Tensor, cache: Tensor, used: int, model: Decoder) -> Tensor:
+def decode_tokens(ids: Tensor, positions: Tensor, advancing: Tensor, cache: Tensor, used: int, runs: Runs, model: Decoder) -> Tensor:
     """Feeds a token to each of the first R slots, ids [R] at positions [R]: writes their keys and values to the cache, and
     returns their hidden states [R, H].
 
+    advancing [R]: False for idle slots, which attend to their first key.
     used: no position from there on is read.
     """
     config = model.config
@@ -75,27 +76,27 @@ def decode_tokens(ids: Tensor, positions: Tensor, cache: Tensor, used: int, mode
     cos, sin = rotary_angles(positions, model.frequencies, config.rotary_scale)
     heads = torch.arange(R * K, device=device).view(R, K)
     places = (heads * cache.size(3) + positions.unsqueeze(1)).flatten()
-    masks = cache_masks(positions, used, config.windows, cache)
+    masks = cache_masks(positions * advancing, used, config.windows, cache)
     for i, w in enumerate(model.layers):
         q, k, v = layer_heads(x, w, config, i, cos, sin)
         keys, values = cache[2 * i], cache[2 * i + 1]
         keys.view(-1, D).index_copy_(0, places, k.reshape(-1, D))
         values.view(-1, D).index_copy_(0, places, v.reshape(-1, D))
         how = layer_attention(config, i)
-        attended = cache_attention(q, keys[:R, :, :used], values[:R, :, :used], masks[how.window], how)
+        attended = runs_attention(q, keys[:R, :, :used], values[:R, :, :used], masks[how.window], runs, how)
         x = layer_output(x, attended, w, config)
     return rms_norm(x, model.norm, config.eps)
 
 
 def next_tokens(
-    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, flash: bool, model: Decoder, how: Sampling
+    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder, how: Sampling
 ) -> Tensor:
     """A step of the first R slots, without a wait for a GPU: see step()."""
     ids, positions, keep, too_short = feed[:4].long().unbind(0)
     now = last[: feed.size(1)]
     if advance:
         if cache.dim() == 5:
-            hidden = decode_tokens(ids, positions, cache, used, model)
+            hidden = decode_tokens(ids, positions, keep == 0, cache, used, runs, model)
         else:
             hidden = decode_into(cache, ids, positions, used, flash, model)
         now.copy_(torch.where((keep > 0).unsqueeze(1), now, hidden))

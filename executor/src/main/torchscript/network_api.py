@@ -8,7 +8,7 @@ from typing import Dict, List
 
 from torch import Tensor
 
-from attention import unpack
+from attention import unpack, unpack_runs
 from batch import packed_batch
 from head import gradient_norms
 from network_decoding import append_tokens, next_tokens, prefill_prompts, token_matrices
@@ -145,6 +145,7 @@ def step(
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     used: int,  # 0 to sample without feeding
+    runs: Tensor,
     ends: Tensor,
     filters: Tensor,
     temperature: float,
@@ -156,4 +157,4 @@ def step(
     """Feeds and samples a token for each slot."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    out.copy_(next_tokens(fed, cache, used, network(weights, settings), frequencies, how))
+    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), network(weights, settings), frequencies, how))

@@ -5,6 +5,7 @@ from typing import List
 import torch
 from torch import Tensor
 
+from attention import Runs
 from batch import cached_batch
 from cached import append_cache, prefill_cache, step_cache
 from network_heads import lm_head
@@ -41,13 +42,15 @@ def append_tokens(tokens: Tensor, spans: List[Span], entries: List[Tensor], net:
     store_last(entries[-1], hidden, spans)
 
 
-def next_tokens(feed: Tensor, entries: List[Tensor], used: int, net: Net, frequencies: Tensor, how: Sampling) -> Tensor:
+def next_tokens(
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor, how: Sampling
+) -> Tensor:
     """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py. Feeds nothing if used is 0."""
     ids, positions, keep, too_short = feed[:4].long().unbind(0)
     last = entries[-1][: feed.size(1)]
     if used > 0:
         advancing = keep == 0
-        cache = step_cache(entries[:-1], positions, advancing, used)
+        cache = step_cache(entries[:-1], positions, advancing, used, runs)
         # An idle slot may be full, and learned embeddings have no row for its next position.
         hidden = infer(net, cached_batch(net, frequencies, ids, positions * advancing, cache))
         assert len(cache.entries) == 0, "an architecture must use the same cache entries in every call"

@@ -33,6 +33,12 @@ public interface DecodingSession extends AutoCloseable {
     /** The text of tokens, special tokens left out. */
     String text(int[] tokens);
 
+    /**
+     * Makes each slot's bits independent of the other slots' lengths from now on, on a CPU. Otherwise attention pads a
+     * batch to its longest sequence, which is faster, but can round a sequence of more than 128 tokens differently.
+     */
+    default void isolate() {}
+
     /** Computes prompts, each once however many completions will be forked from it. */
     Prefix prefill(List<int[]> prompts);
 

@@ -46,6 +46,12 @@ public interface Generator {
      */
     Sequence open(int[] prompt);
 
+    /**
+     * Keeps results reproducible although turns are requested at arbitrary times: see {@link DecodingSession#isolate}.
+     * Call it before the first turn. Does nothing on inference servers.
+     */
+    default void isolate() {}
+
     /** Generates until every sequence is closed. An exception from a callback or from the policy ends it. */
     void run();
 }

@@ -15,6 +15,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public final class BatchInvarianceCheck {
     private static final int TOKENS = 6;
+    private static final int MOST_APPENDED = 3;
     private static final int[] COMPANY = {2, 3, 5, 8, 32};
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, TOKENS);
 
@@ -35,17 +36,22 @@ public final class BatchInvarianceCheck {
                 .findFirst();
     }
 
-    /** Log-probabilities of what the first of some sequences draws; the others' prompts are longer. */
+    /** Log-probabilities of what the first of some sequences draws; the others' inputs are longer. */
     private float[] logp(int sequences) {
         List<int[]> prompts =
                 IntStream.range(0, sequences).mapToObj(this::prompt).toList();
         int[] slots = IntStream.range(0, sequences).toArray();
         float[] first = new float[TOKENS];
         int longest = prompts.get(sequences - 1).length;
-        try (DecodingSession session = policy.session(new DecodingSpec(tokenizer, sequences, longest + TOKENS));
+        try (DecodingSession session =
+                        policy.session(new DecodingSpec(tokenizer, sequences, longest + MOST_APPENDED + TOKENS));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, slots, slots);
             for (int token = 0; token < TOKENS; token++) {
+                if (token == TOKENS / 2) {
+                    session.append(
+                            slots, Arrays.stream(slots).mapToObj(this::appended).toArray(int[][]::new));
+                }
                 first[token] = session.step(slots, uniforms(sequences, token), SETTINGS)
                         .logpPolicy()[0];
             }
@@ -58,6 +64,10 @@ public final class BatchInvarianceCheck {
         return IntStream.range(0, 4 + sequence)
                 .map(place -> (31 * sequence + 7 * place) % vocabulary)
                 .toArray();
+    }
+
+    private int[] appended(int sequence) {
+        return Arrays.copyOf(prompt(sequence), 1 + sequence % MOST_APPENDED);
     }
 
     private static float[] uniforms(int sequences, int token) {

@@ -17,7 +17,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * Decoding with a preallocated cache of keys and values, one place for each token of each slot.
  *
  * <p>What a slot draws depends on its tokens, its uniform draws and the weights, never on the other slots: rows and
- * lengths are padded ({@link Padding}) and each slot has its own positions. Of one thread at a time.
+ * lengths are padded ({@link Padding}) and each slot has its own positions. Beyond 128 tokens that needs
+ * {@link #isolate}. Of one thread at a time.
  */
 final class CachedDecoding implements DecodingSession {
     private static final float LARGEST_UNIFORM = 1 - 0x1p-22f;
@@ -31,6 +32,7 @@ final class CachedDecoding implements DecodingSession {
     private final SlotCache cache;
     private final DecodingStep step;
     private final SlotTable table;
+    private boolean isIsolated;
 
     private CachedDecoding(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         int rows = Padding.rows(slots);
@@ -86,6 +88,12 @@ final class CachedDecoding implements DecodingSession {
         return tokenizer.decode(tokens);
     }
 
+    /** A GPU's matrix products depend on the batch anyway, so more calls would only cost time there. */
+    @Override
+    public void isolate() {
+        isIsolated = policy.settings().gpu().isEmpty();
+    }
+
     @Override
     public ComputedPrompts prefill(List<int[]> prompts) {
         for (int[] prompt : prompts) {
@@ -95,7 +103,7 @@ final class CachedDecoding implements DecodingSession {
                         prompt.length, maxLength);
             }
         }
-        return new ComputedPrompts(policy, weights, prompts);
+        return new ComputedPrompts(policy, weights, prompts, isIsolated);
     }
 
     @Override
@@ -171,7 +179,7 @@ final class CachedDecoding implements DecodingSession {
             int used = write(slots, uniforms, Tensors.floats(feed), rows);
             boolean early = forbidEnds(slots, settings.minTokens(), Tensors.floats(feed), rows);
             cache.reserve(table.longest() + 1);
-            PtNDArray out = step.run(new DecodingStep.Order(feed, used, early, settings), scope);
+            PtNDArray out = step.run(new DecodingStep.Order(feed, used, runs(slots, rows), early, settings), scope);
             return draw(slots, Tensors.floats(out), rows);
         }
     }
@@ -181,6 +189,17 @@ final class CachedDecoding implements DecodingSession {
         step.close();
         cache.close();
         policy.decodingWeights().release();
+    }
+
+    private int[] runs(int[] slots, int rows) {
+        if (!isIsolated) {
+            return new int[0];
+        }
+        int[] lengths = new int[rows];
+        for (int slot : slots) {
+            lengths[table.row(slot)] = table.pending(slot) == SlotTable.NOTHING_TO_FEED ? 0 : table.length(slot);
+        }
+        return KeyRuns.of(lengths);
     }
 
     /** Marks the rows whose completions are too short to end; returns whether there is one. */

@@ -3,10 +3,13 @@ package org.waggle.executor.engine;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.spi.DecodingSession;
 
@@ -22,21 +25,33 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     private final IValue weights;
     private final List<int[]> prompts;
     private final PtNDManager manager;
-    private final int[] lengths;
-    private final int length;
-    private final int rowsPerPart;
-    private final Map<Integer, List<PtNDArray>> parts = new HashMap<>();
+    private final List<Part> parts = new ArrayList<>();
+    private final Map<Part, List<PtNDArray>> computed = new HashMap<>();
     private boolean keepsParts;
 
-    ComputedPrompts(TorchPolicy policy, IValue weights, List<int[]> prompts) {
+    /**
+     * Prompts of one forward pass.
+     *
+     * @param rows their indices
+     * @param length what they are padded to
+     */
+    private record Part(List<Integer> rows, int length) {}
+
+    /** @param isolated whether a prompt is padded only as far as keeps its bits, or to the longest of all */
+    ComputedPrompts(TorchPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;
         this.weights = weights;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
-        this.lengths = prompts.stream().mapToInt(prompt -> prompt.length).toArray();
-        this.length = Padding.prompt(Arrays.stream(lengths).max().orElse(1));
-        this.rowsPerPart = rowsPerPart(length);
+        IntStream.range(0, prompts.size())
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        row -> isolated ? Padding.attentionClass(Padding.prompt(length(row))) : 0,
+                        TreeMap::new,
+                        Collectors.toList()))
+                .values()
+                .forEach(this::cutIntoParts);
     }
 
     static int rowsPerPart(int paddedLength) {
@@ -50,21 +65,22 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     }
 
     int length(int row) {
-        return lengths[row];
+        return prompts.get(row).length;
     }
 
     /** Copies row {@code rows[i]} into row {@code to[i]} of a session's cache. */
     void seat(SlotCache cache, int[] rows, int[] to) {
-        for (int part = 0; part * rowsPerPart < prompts.size(); part++) {
-            int index = part;
+        for (Part part : parts) {
             int[] here = IntStream.range(0, rows.length)
-                    .filter(i -> rows[i] / rowsPerPart == index)
+                    .filter(i -> part.rows().contains(rows[i]))
                     .toArray();
             if (here.length > 0) {
-                int[] from = Arrays.stream(here).map(i -> rows[i] % rowsPerPart).toArray();
+                int[] from = Arrays.stream(here)
+                        .map(i -> part.rows().indexOf(rows[i]))
+                        .toArray();
                 int[] into = Arrays.stream(here).map(i -> to[i]).toArray();
                 int longest =
-                        Arrays.stream(here).map(i -> lengths[rows[i]]).max().orElseThrow();
+                        Arrays.stream(here).map(i -> length(rows[i])).max().orElseThrow();
                 cache.seat(entries(part), Padding.pairs(from, into), longest);
             }
         }
@@ -74,9 +90,7 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     /** Computes and keeps all parts, so that a benchmark times none of them. */
     ComputedPrompts precomputed() {
         keepsParts = true;
-        for (int part = 0; part * rowsPerPart < prompts.size(); part++) {
-            entries(part);
-        }
+        parts.forEach(this::entries);
         return this;
     }
 
@@ -85,23 +99,30 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         manager.close();
     }
 
-    private List<PtNDArray> entries(int part) {
-        if (!keepsParts) {
-            parts.values().forEach(entries -> entries.forEach(PtNDArray::close));
-            parts.clear();
+    private void cutIntoParts(List<Integer> rows) {
+        int length = Padding.prompt(rows.stream().mapToInt(this::length).max().orElseThrow());
+        int size = rowsPerPart(length);
+        for (int from = 0; from < rows.size(); from += size) {
+            parts.add(new Part(rows.subList(from, Math.min(rows.size(), from + size)), length));
         }
-        int from = part * rowsPerPart;
-        return parts.computeIfAbsent(
-                part, absent -> compute(prompts.subList(from, Math.min(prompts.size(), from + rowsPerPart))));
     }
 
-    private List<PtNDArray> compute(List<int[]> part) {
+    private List<PtNDArray> entries(Part part) {
+        if (!keepsParts) {
+            computed.values().forEach(entries -> entries.forEach(PtNDArray::close));
+            computed.clear();
+        }
+        return computed.computeIfAbsent(part, this::compute);
+    }
+
+    private List<PtNDArray> compute(Part part) {
         // Needs no padding rows: a padded prompt alone has enough rows for every matrix product.
-        int rows = part.size();
+        int rows = part.rows().size();
+        int length = part.length();
         int[] ids = new int[rows * length];
         int[] counts = new int[rows];
-        for (int row = 0; row < part.size(); row++) {
-            int[] prompt = part.get(row);
+        for (int row = 0; row < rows; row++) {
+            int[] prompt = prompts.get(part.rows().get(row));
             System.arraycopy(prompt, 0, ids, row * length, prompt.length);
             counts[row] = prompt.length;
         }

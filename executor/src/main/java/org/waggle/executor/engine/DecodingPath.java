@@ -40,8 +40,9 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      * Returns a step's arguments up to the sampling settings.
      *
      * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed
+     * @param runs [2, n]; see {@link KeyRuns}
      */
-    TorchArguments stepArguments(IValue weights, SlotCache cache, int used);
+    TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs);
 
     /**
      * Runs a step, and returns the number of its CUDA graph or {@link #NO_GRAPH}.

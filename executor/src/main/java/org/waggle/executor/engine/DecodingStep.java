@@ -31,9 +31,10 @@ final class DecodingStep implements AutoCloseable {
      *
      * @param feed [5, rows]: token, position, what to keep, what is too short, uniform draw
      * @param used places of the cache in use; 0 if there is nothing to feed
+     * @param runs see {@link KeyRuns}; empty if all rows read that many
      * @param early whether a completion is too short to end
      */
-    record Order(PtNDArray feed, int used, boolean early, SamplingSettings settings) {
+    record Order(PtNDArray feed, int used, int[] runs, boolean early, SamplingSettings settings) {
         private int rows() {
             return (int) feed.getShape().get(1);
         }
@@ -67,7 +68,7 @@ final class DecodingStep implements AutoCloseable {
             call(order, out, none, scope);
             return out;
         }
-        Order whole = new Order(order.feed(), cache.capacity(), order.early(), order.settings());
+        Order whole = new Order(order.feed(), cache.capacity(), order.runs(), order.early(), order.settings());
         Kind kind = new Kind(rows, order.early(), order.settings());
         Recording recording = recordings.get(kind);
         if (recording != null && recording.number() != DecodingPath.NO_GRAPH) {
@@ -89,7 +90,8 @@ final class DecodingStep implements AutoCloseable {
     private long call(Order order, PtNDArray out, PtNDArray places, PtNDManager scope) {
         DecodingPath path = policy.decoding();
         int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
-        try (TorchArguments arguments = path.stepArguments(weights, cache, used)) {
+        PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
+        try (TorchArguments arguments = path.stepArguments(weights, cache, used, runs)) {
             arguments.tensor(order.early() ? ends : none);
             TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
             return path.step(arguments.tensor(order.feed()).tensor(out), places);

@@ -55,8 +55,10 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used) {
-        return model(new TorchArguments().list(cache.entries()), weights).integer(used);
+    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs) {
+        return model(new TorchArguments().list(cache.entries()), weights)
+                .integer(used)
+                .tensor(runs);
     }
 
     @Override

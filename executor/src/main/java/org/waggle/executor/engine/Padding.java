@@ -6,11 +6,14 @@ import java.util.Arrays;
  * Sizes that batches are padded to, so that the last bits of a sequence do not depend on what else is in the batch.
  * Found by trying (and watched by a test): products of fewer than four rows are rounded differently; so is attention
  * over a whole prompt whose length is no multiple of 16, and attention over a cache whose length is no multiple of 32.
+ * Padding beyond 128 tokens can still change attention's rounding: see {@link #attentionClass}.
  */
 final class Padding {
     private static final int ROWS = 4;
     private static final int PROMPT = 16;
     private static final int CACHE = 32;
+
+    private static final int SHORT = 128;
 
     private Padding() {}
 
@@ -24,6 +27,14 @@ final class Padding {
 
     static int cache(int length) {
         return roundUp(length, CACHE);
+    }
+
+    /**
+     * Returns equal numbers for padded lengths that keep their bits when padded to the longer one. A matrix product
+     * cuts a long sum into blocks whose size depends on the sum's length, zeros included.
+     */
+    static int attentionClass(int paddedLength) {
+        return Math.max(SHORT, paddedLength);
     }
 
     /** [2, n]: the first array, then the second. */

@@ -63,11 +63,15 @@ public record ScriptArguments(ModelShape shape, ComputeSettings settings) {
         return arguments;
     }
 
-    /** Returns the rows and tokens of the largest prefill and of the cache, if every slot has its own prompt. */
+    /**
+     * Returns the rows and tokens of the largest prefill and of the cache, if every slot has its own prompt; and the
+     * tokens of the largest append and span.
+     */
     public Map<String, Object> decoding(int slots, int promptTokens, int tokens) {
         int length = Padding.prompt(promptTokens);
         return Map.of(
                 "ids", List.of(Math.min(Padding.rows(slots), ComputedPrompts.rowsPerPart(length)), length),
+                "append", List.of(AppendPass.mostTokens(slots, tokens), Math.min(tokens, AppendPass.SPAN_TOKENS)),
                 "cache", List.of(Padding.rows(slots), Padding.cache(tokens)));
     }
 

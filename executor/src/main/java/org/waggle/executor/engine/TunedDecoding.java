@@ -47,12 +47,16 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used) {
+    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs) {
         TorchArguments arguments = new TorchArguments();
         cache.entries().forEach(arguments::tensor);
         boolean flash =
                 cache.form() == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
-        return model(arguments, weights).flag(used > 0).integer(used).flag(flash);
+        return model(arguments, weights)
+                .flag(used > 0)
+                .integer(used)
+                .tensor(runs)
+                .flag(flash);
     }
 
     @Override

@@ -74,6 +74,7 @@ final class EpisodeBatch {
     /** Runs episodes, at most {@code concurrency} at a time, while this thread generates. Returns them in order. */
     <R> List<R> run(List<Supplier<R>> episodes, int concurrency) {
         expected.set(Math.min(concurrency, episodes.size()));
+        generator.isolate();
         // The generator stops when all sequences are closed, which may happen before the last episode opens its own.
         Generator.Sequence keepAlive = generator.open(new int[] {0});
         ExecutorService pool = Background.pool("waggle-episode", concurrency);

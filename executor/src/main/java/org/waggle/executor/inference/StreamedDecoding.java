@@ -69,6 +69,11 @@ final class StreamedDecoding implements DecodingSession {
     }
 
     @Override
+    public void isolate() {
+        session.isolate();
+    }
+
+    @Override
     public Prefix prefill(List<int[]> prompts) {
         return session.prefill(prompts);
     }

@@ -35,6 +35,11 @@ public final class ContinuousBatch extends GeneratorLoop {
     }
 
     @Override
+    public void isolate() {
+        post(session::isolate);
+    }
+
+    @Override
     protected void begin(Turn turn) {
         Integer slot = slotOfSequence.get(turn.sequence());
         if (slot == null) {

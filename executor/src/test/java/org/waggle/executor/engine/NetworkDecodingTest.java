@@ -42,10 +42,11 @@ class NetworkDecodingTest {
                 family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 24"));
     }
 
-    private static Named<ModelShape> family(String type, String keys) {
+    static Named<ModelShape> family(String type, String keys) {
         String config = """
-                {'model_type': '%s', 'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 48, 'head_dim': 8,
-                 'num_hidden_layers': 2, 'num_attention_heads': 4, 'num_key_value_heads': 2, %s}""";
+            {'model_type': '%s', 'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 48, 'head_dim': 8,
+             'num_hidden_layers': 2, 'num_attention_heads': 4, 'num_key_value_heads': 2, %s}\
+            """;
         return Named.of(type, ModelConfig.read(config.formatted(type, keys).replace('\'', '"'), "config.json"));
     }
 
@@ -101,7 +102,7 @@ class NetworkDecodingTest {
     void theMemoryEstimateIsTheSizeOfTheCache(ModelShape shape) {
         try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decoding().weights(false);
-                ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)));
+                ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)), false);
                 SlotCache cache = new SlotCache(policy, policy.decoding().form(), 8, 71)) {
             prompts.seat(cache, new int[] {0}, new int[] {0});
             cache.reserve(71);
@@ -177,7 +178,7 @@ class NetworkDecodingTest {
         }
     }
 
-    private static Policy open(ModelShape shape, Precision precision) {
+    static Policy open(ModelShape shape, Precision precision) {
         float[] values = Networks.values(shape.layout().parameters());
         return shape.open(
                 Policies.ONE_THREAD.with(1, precision),
