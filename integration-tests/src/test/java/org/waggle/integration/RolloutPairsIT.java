@@ -54,7 +54,7 @@ class RolloutPairsIT {
         String said = IntStream.of(heads)
                 .mapToObj(head -> String.valueOf(head * LN3))
                 .collect(Collectors.joining(", ", "[", "]"));
-        return "SELECT 'r' AS run, 7 AS step, 'sample' AS phase, 0 AS node, '%s' AS group_id, %d AS sample, '%1$s?' AS prompt, '%1$s' AS problem_id, '' AS chat, 'end_of_sequence' AS stop_reason, '' AS answer, '%s' AS completion, %sD AS reward, map('judge/a', 'It says [1].', 'judge/b', '%s') AS extra"
+        return "SELECT 'r' AS run, 7 AS step, 'sample' AS phase, '%s' AS group_id, %d AS sample, '%1$s?' AS prompt, '%1$s' AS problem_id, '' AS chat, 'end_of_sequence' AS stop_reason, '' AS answer, '%s' AS completion, %sD AS reward, map('judge/a', 'It says [1].', 'judge/b', '%s') AS extra"
                 .formatted(group, sample, text, reward, said);
     }
 

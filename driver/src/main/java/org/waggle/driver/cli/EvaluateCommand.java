@@ -170,8 +170,7 @@ final class EvaluateCommand implements Callable<Integer> {
             // Bound together, because a reward may query the environment's tables.
             Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
             TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
-            return measure(
-                    opened, read, named.map(it -> it.with(bound.environment()).runner(lazy)));
+            return measure(opened, read, named.map(it -> it.runner(bound.environment())));
         }
     }
 

@@ -63,6 +63,8 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
         List<Use> uses = new ArrayList<>();
         recipe.phases().stream()
                 .filter(phase -> !phase.hasOwnTask())
+                // Its examples come from the environment, which is opened later.
+                .filter(phase -> !(recipe.hasEnvironment() && phase instanceof Supervised))
                 .forEach(phase -> uses.add(new Use(
                         "phases." + phase.name(), Split.TRAIN, phase.problemsPerStep(), taker(Phase.of(phase)))));
         recipe.evaluators()

@@ -2,24 +2,33 @@ package org.waggle.driver.phase;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.episode.ExpertTask;
+import org.waggle.executor.episode.Openings;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.EpisodeFormat;
 import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -30,21 +39,47 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param model the model that it trains
  * @param task its problems; a dataset must have been read
  * @param seed decides their order
+ * @param environment null unless the phase samples episodes, whose openings are then its prompts
  */
-public record PhaseExamples(Phase phase, ModelSpec model, Guarded<Task> task, Seed seed) {
+public record PhaseExamples(
+        Phase phase,
+        ModelSpec model,
+        Guarded<Task> task,
+        Seed seed,
+        @Nullable Guarded<Environment> environment) implements Serializable {
     /** Problems searched for parts that the chat template omits. */
     private static final int PROBED = 64;
 
-    /** Returns the examples of a phase on a task; empty if the task's rows have not been read. */
-    public static Optional<PhaseExamples> of(Recipe recipe, PhaseRecipe phase, ModelSpec model, Task task) {
+    /**
+     * Returns the examples of a phase on a task; empty if the task's rows have not been read.
+     *
+     * @param environment the recipe's, bound to its code and tables
+     */
+    public static Optional<PhaseExamples> of(
+            Recipe recipe, PhaseRecipe phase, ModelSpec model, Task task, Optional<Guarded<Environment>> environment) {
         if (phase.replays() || DerivedTask.source(task) instanceof RowTask) {
             return Optional.empty();
         }
+        Guarded<Task> own =
+                Guarded.of(Datasets.forPhase(task, phase), recipe.engine().componentTimeoutSeconds());
         return Optional.of(new PhaseExamples(
                 Phase.of(phase),
                 model,
-                Guarded.of(Datasets.forPhase(task, phase), recipe.engine().componentTimeoutSeconds()),
-                new Seed(recipe.node(model.name()).seed())));
+                phase instanceof Supervised sft ? sft.examples(own, environment, recipe.episodes()) : own,
+                new Seed(recipe.node(model.name()).seed()),
+                environment.filter(any -> phase.sampling().isPresent()).orElse(null)));
+    }
+
+    /** Returns the {@link #lines} of a phase of a run. An environment is opened where it trains: on an executor. */
+    public static List<String> lines(RunContext context, PhaseRecipe phase, Task task) {
+        return of(context.recipe(), phase, context.specs().get(0), task, context.environment())
+                .map(examples ->
+                        examples.opensEpisodes() ? OnExecutor.run(context.spark(), examples::lines) : examples.lines())
+                .orElse(List.of());
+    }
+
+    private boolean opensEpisodes() {
+        return environment != null || task.component() instanceof ExpertTask;
     }
 
     /** Returns lines that show the first example, and hints about data that the model does not see. */
@@ -52,13 +87,19 @@ public record PhaseExamples(Phase phase, ModelSpec model, Guarded<Task> task, Se
         Prompts prompts = TokenizerCache.prompts(model);
         List<String> lines = new ArrayList<>(List.of("example of phase %s, %s:".formatted(phase.name(), legend())));
         Problem first = problem(0);
-        phase.example(model, task, seed, 0, first)
-                .forEach(sequence -> lines.add("  " + sequence.line(prompts.tokenizer())));
-        indices(first.chat().isEmpty() ? 1 : PROBED)
-                .flatMap(index -> omitted(prompts, problem(index)).stream())
+        example(0, first).forEach(sequence -> lines.add("  " + sequence.line(prompts.tokenizer())));
+        indices(first.chat().isEmpty() || opensEpisodes() ? 1 : PROBED)
+                .flatMap(index -> omitted(prompts, index == 0 ? first : problem(index)).stream())
                 .distinct()
                 .forEach(part -> lines.add("hint: the model's chat template leaves out " + part));
         return lines;
+    }
+
+    private List<ExampleSequence> example(long index, Problem problem) {
+        return environment == null
+                ? phase.example(model, task, seed, index, problem)
+                : List.of(ExampleSequence.prompt(
+                        new EpisodeFormat(TokenizerCache.prompts(model), problem.chat()).prompt()));
     }
 
     private List<String> omitted(Prompts prompts, Problem problem) {
@@ -84,8 +125,7 @@ public record PhaseExamples(Phase phase, ModelSpec model, Guarded<Task> task, Se
                     .put("phase", phase.name())
                     .put("index", index)
                     .put("problem", problem.id());
-            return phase.example(model, task, seed, index, problem).stream()
-                    .map(sequence -> sequence.addTo(origin.deepCopy(), tokenizer));
+            return example(index, problem).stream().map(sequence -> sequence.addTo(origin.deepCopy(), tokenizer));
         });
     }
 
@@ -95,6 +135,12 @@ public record PhaseExamples(Phase phase, ModelSpec model, Guarded<Task> task, Se
     }
 
     private Problem problem(long index) {
-        return task.askPatiently("training problem " + index, it -> it.problem(seed, Split.TRAIN, index));
+        Problem problem = task.askPatiently("training problem " + index, it -> it.problem(seed, Split.TRAIN, index));
+        if (environment == null) {
+            return problem;
+        }
+        Chat opening = Openings.of(environment, problem, seed.at("example").at(index), 0);
+        return new Problem(
+                problem.id(), problem.prompt(), EpisodeFormat.asOpening(opening), problem.answer(), problem.extra());
     }
 }

@@ -55,8 +55,7 @@ public record PhaseTasks(
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
         Task task = opened(phase);
-        PhaseExamples.of(context.recipe(), phase, context.specs().get(0), task)
-                .ifPresent(examples -> examples.lines().forEach(told));
+        PhaseExamples.lines(context, phase, task).forEach(told);
         return judged.with(Datasets.forPhase(task, phase));
     }
 

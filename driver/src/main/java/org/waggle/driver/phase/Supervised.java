@@ -1,16 +1,19 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
@@ -64,11 +67,14 @@ public record Supervised(
     /** A phase with its own task trains on that task's conversations as they are. */
     @Override
     public Guarded<Task> examples(RunContext context, int node) {
-        Guarded<Task> own = context.task(node);
-        int turns = context.recipe().episodes().maxTurns();
-        return context.environment()
-                .filter(environment -> !hasOwnTask())
-                .map(environment -> own.with(new ExpertTask(own.component(), environment, turns)))
+        return examples(
+                context.task(node), context.environment(), context.recipe().episodes());
+    }
+
+    Guarded<Task> examples(Guarded<Task> own, Optional<Guarded<Environment>> environment, EpisodeRecipe limits) {
+        return environment
+                .filter(any -> !hasOwnTask())
+                .map(guarded -> own.with(new ExpertTask(own.component(), guarded, limits.maxTurns())))
                 .orElse(own);
     }
 
@@ -78,7 +84,8 @@ public record Supervised(
         if (objective.comparesPairs()) {
             found.add("Invalid phases.%s.objective: it is pairwise (must train on single completions)".formatted(name));
         }
-        if (!recipe.task().hasDemonstrations()) {
+        // An environment may have an expert; ExpertTask reports a problem without a completion.
+        if (!recipe.task().hasDemonstrations() && (hasOwnTask() || !recipe.hasEnvironment())) {
             found.add("Invalid phases.%s: sft (the task has no completions to train on)".formatted(name));
         }
         return found;

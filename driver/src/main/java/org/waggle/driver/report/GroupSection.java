@@ -1,5 +1,7 @@
 package org.waggle.driver.report;
 
+import java.util.List;
+import java.util.Optional;
 import org.waggle.driver.chart.Markup;
 import org.waggle.driver.chart.Page;
 import org.waggle.driver.metrics.NumberText;
@@ -14,7 +16,12 @@ final class GroupSection {
     static String html(SampleGroup group) {
         StoredSample first = group.samples().get(0);
         HtmlTable<StoredSample> table = new HtmlTable<>();
-        table.text("Completion", StoredSample::completion);
+        ChatHtml chats = new ChatHtml(List.copyOf(group.episodes().values()));
+        table.markup(
+                group.episodes().isEmpty() ? "Completion" : "Episode",
+                sample -> Optional.ofNullable(group.episodes().get(sample.sample()))
+                        .map(chats::of)
+                        .orElseGet(() -> Markup.escape(sample.completion())));
         if (first.rewards().size() > 1) {
             first.rewards()
                     .keySet()
@@ -26,16 +33,17 @@ final class GroupSection {
                 "Advantage",
                 sample -> sample.isTrained() ? (sample.advantage() > 0 ? "+" : "") + number(sample.advantage()) : NONE);
         return """
-                <h2>One training group</h2>
-                <p class="note">Training makes a completion with a positive advantage more likely, and one with a negative \
-                advantage less likely. “–” as advantage: not trained on, or the method uses no advantages. As reward: not scored.</p>
-                <h3>Step %d (group %s)</h3>
-                <dl class="setup text">
-                %s%s</dl>
-                %s""".formatted(
+            <h2>One training group</h2>
+            <p class="note">Training makes a completion with a positive advantage more likely, and one with a negative \
+            advantage less likely. “–” as advantage: not trained on, or the method uses no advantages. As reward: not scored.</p>
+            <h3>Step %d (group %s)</h3>
+            <dl class="setup text">
+            %s%s</dl>
+            %s\
+            """.formatted(
                         first.step(),
                         Markup.escape(first.group()),
-                        Page.fact("Prompt", group.prompt(), "").strip(),
+                        "<div><dt>Prompt</dt><dd>" + chats.prompt(group.prompt()) + "</dd></div>",
                         first.answer().isEmpty()
                                 ? ""
                                 : Page.fact("Answer", first.answer(), "").strip(),

@@ -51,6 +51,7 @@ final class Plots {
                 + (run.metrics("eval/").isEmpty() ? "" : new Plots(evaluated).heldOut())
                 + figures(Stream.of(
                         values("Completion length", "tokens, mean", "completions/mean_length"),
+                        new Plot("Turns and tool calls", "per episode, mean", Range.VALUES, 1, episodes()),
                         shares("Preference accuracy", "share of pairs", Map.of("rewards/accuracies", "accuracy"))));
     }
 
@@ -115,6 +116,7 @@ final class Plots {
                 shares("Requested external groups found", "share", Map.of("exchange/filled", "found")),
                 new Plot("Rejected external groups", "groups", Range.VALUES, 1, refused()),
                 values("Log-probability of external tokens", "nats per token", "exchange/external_logp"),
+                shares("Episodes cut off by a limit", "share", Map.of("episodes/truncated", "cut off")),
                 values("Entropy", "nats per token", "entropy"),
                 shares(
                         "Completions truncated at max-tokens",
@@ -192,6 +194,19 @@ final class Plots {
             channels.forEach(name -> labels.put(name, name.substring("reward/".length())));
         }
         return labels;
+    }
+
+    /** Without the lines of tools where none was called. */
+    private Map<String, String> episodes() {
+        return isEverPositive("episodes/tool_calls")
+                ? ordered(
+                        "episodes/turns",
+                        "turns",
+                        "episodes/tool_calls",
+                        "tool calls",
+                        "episodes/tool_errors",
+                        "tool errors")
+                : Map.of("episodes/turns", "turns");
     }
 
     /** By their reason. */

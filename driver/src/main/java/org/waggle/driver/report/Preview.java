@@ -1,6 +1,8 @@
 package org.waggle.driver.report;
 
 import java.util.List;
+import java.util.Optional;
+import org.waggle.common.episode.Trajectory;
 
 /**
  * Greedy completions of a few held-out prompts at one point of a run, as stored in {@code previews/}.
@@ -23,6 +25,11 @@ public record Preview(int step, String model, String phase, List<Row> rows) {
      * @param prompt the text, or all turns of a chat
      * @param answer the ground truth; may be empty
      * @param truncated whether the completion reached the token limit
+     * @param episode the transcript as JSON; empty for a single turn
      */
-    public record Row(int index, String prompt, String answer, String completion, boolean truncated) {}
+    public record Row(int index, String prompt, String answer, String completion, boolean truncated, String episode) {
+        Optional<Trajectory> trajectory() {
+            return episode.isEmpty() ? Optional.empty() : Optional.of(Trajectory.parse(episode));
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package org.waggle.driver.report;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.driver.chart.Markup;
 
 /** The same held-out prompts before and after training, side by side. */
@@ -14,26 +15,45 @@ final class PreviewSection {
         }
         Preview last = previews.get(previews.size() - 1);
         HtmlTable<Preview.Row> table = new HtmlTable<>();
-        table.text("Prompt", Preview.Row::prompt);
+        table.markup(
+                "Prompt",
+                row -> row.episode().isEmpty()
+                        ? Markup.escape(row.prompt())
+                        : chats(previews, row).prompt(row.prompt()));
         if (last.rows().stream().anyMatch(row -> !row.answer().isEmpty())) {
             table.text("Answer", Preview.Row::answer);
         }
-        previews.forEach(preview -> table.text(
+        previews.forEach(preview -> table.markup(
                 preview.phase().isEmpty()
                         ? "Before training"
                         : "After %s (step %d)".formatted(preview.phase(), preview.step()),
-                row -> completion(preview, row)));
+                row -> same(preview, row).map(own -> completion(previews, own)).orElse("–")));
         return heading
-                + "<p class=\"note\">Greedy completions of %s; […] marks the token limit.</p>\n"
-                        .formatted(Markup.escape(last.model()))
+                + "<p class=\"note\">Greedy completions of %s%s.</p>\n"
+                        .formatted(
+                                Markup.escape(last.model()),
+                                last.rows().stream()
+                                                .allMatch(row -> row.episode().isEmpty())
+                                        ? "; […] marks the token limit"
+                                        : "")
                 + table.html("previews", last.rows());
     }
 
-    private static String completion(Preview preview, Preview.Row problem) {
+    private static Optional<Preview.Row> same(Preview preview, Preview.Row problem) {
         return preview.rows().stream()
                 .filter(row -> row.index() == problem.index() && row.prompt().equals(problem.prompt()))
-                .map(row -> row.completion() + (row.truncated() ? " […]" : ""))
-                .findFirst()
-                .orElse("–");
+                .findFirst();
+    }
+
+    private static String completion(List<Preview> previews, Preview.Row row) {
+        return row.trajectory()
+                .map(episode -> chats(previews, row).of(episode))
+                .orElseGet(() -> Markup.escape(row.completion() + (row.truncated() ? " […]" : "")));
+    }
+
+    private static ChatHtml chats(List<Preview> previews, Preview.Row problem) {
+        return new ChatHtml(previews.stream()
+                .flatMap(preview -> same(preview, problem).flatMap(Preview.Row::trajectory).stream())
+                .toList());
     }
 }

@@ -3,10 +3,12 @@ package org.waggle.driver.report;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.driver.store.RolloutReader;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.driver.store.StoredSample;
@@ -16,8 +18,9 @@ import org.waggle.driver.store.StoredSample;
  *
  * @param prompt the text, or all turns of a chat
  * @param samples at least one, by falling reward
+ * @param episodes their transcripts by sample index; empty for single turns
  */
-public record SampleGroup(String prompt, List<StoredSample> samples) {
+public record SampleGroup(String prompt, List<StoredSample> samples, Map<Integer, Trajectory> episodes) {
     /** Copies the samples. */
     public SampleGroup {
         samples = List.copyOf(samples);
@@ -31,7 +34,10 @@ public record SampleGroup(String prompt, List<StoredSample> samples) {
                 ? Stream.empty()
                 : Stream.of(0, steps.size() / 2, steps.size() - 1).distinct().map(steps::get);
         return pick(searched.flatMap(step -> reader.samples(step, Integer.MAX_VALUE).stream()))
-                .map(group -> new SampleGroup(PromptText.of(group.get(0).prompt(), reader.chat(group.get(0))), group));
+                .map(group -> new SampleGroup(
+                        PromptText.of(group.get(0).prompt(), reader.chat(group.get(0))),
+                        group,
+                        reader.episodes(group.get(0))));
     }
 
     static Optional<List<StoredSample>> pick(Stream<StoredSample> samples) {

@@ -8,20 +8,23 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
@@ -31,11 +34,9 @@ import org.waggle.executor.task.RowTask;
 
 /** Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read. */
 public final class DataCheck implements AutoCloseable {
-    private final Supplier<JavaSparkContext> starter;
+    private final LazySpark spark;
     private final Storage storage;
     private final Consumer<String> log;
-    private @Nullable JavaSparkContext spark;
-    private @Nullable TemporaryData temporary;
 
     /**
      * Creates a check.
@@ -44,7 +45,7 @@ public final class DataCheck implements AutoCloseable {
      * @param log receives the summary of each dataset, an example of each phase, and hints
      */
     public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Consumer<String> log) {
-        this.starter = starter;
+        this.spark = new LazySpark(starter, log);
         this.storage = storage;
         this.log = log;
     }
@@ -59,16 +60,25 @@ public final class DataCheck implements AutoCloseable {
         List<Model> models = Models.ofNodes(recipe, storage);
         Recipe bound = TableSnapshots.areNeeded(recipe) ? withCheckedTables(recipe) : recipe;
         Recipe opened = DerivedTask.source(recipe.task()) instanceof RowTask
-                ? Datasets.opened(spark(), bound, models.get(0).spec(), folder("task"), log)
+                ? Datasets.opened(spark.context(), bound, models.get(0).spec(), spark.folder("task"), log)
                 : bound;
         List<PhaseExamples> all = new ArrayList<>();
+        Optional<Guarded<Environment>> environment = Optional.of(opened)
+                .filter(Recipe::hasEnvironment)
+                .map(any -> EpisodeRunner.of(EnvironmentRecipe.of(recipe), opened.environment())
+                        .environment());
         for (Recipe part : opened.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+            if (EnvironmentCheck.appliesTo(part)) {
+                new EnvironmentCheck(part, environment.orElseThrow(), model)
+                        .hints()
+                        .forEach(hint -> log.accept("hint: " + hint));
+            }
             for (PhaseRecipe phase : part.phases()) {
                 Task task = phase.hasOwnTask()
                         ? ownTask(part, phase, model)
                         : part.node(model.name()).task();
-                PhaseExamples.of(part, phase, model, task).ifPresent(examples -> {
+                PhaseExamples.of(part, phase, model, task, environment).ifPresent(examples -> {
                     examples.lines().forEach(log);
                     all.add(examples);
                 });
@@ -82,9 +92,10 @@ public final class DataCheck implements AutoCloseable {
 
     /** Reports on all reference queries, before the validation of the rows stops at the first bad one. */
     private Recipe withCheckedTables(Recipe recipe) {
-        TableSnapshots tables = new TableSnapshots(spark(), folder("tables"), Optional.empty(), log);
+        TableSnapshots tables = spark.tables(Optional.empty());
         Recipe bound = tables.bind(recipe);
-        Task unvalidated = Datasets.opened(spark(), recipe.task(), null, Needs.NONE, folder("references"), line -> {});
+        Task unvalidated = Datasets.opened(
+                spark.context(), recipe.task(), null, Needs.NONE, spark.folder("references"), line -> {});
         new ReferenceCheck(tables).lines(bound.with(unvalidated)).forEach(log);
         return bound;
     }
@@ -94,35 +105,15 @@ public final class DataCheck implements AutoCloseable {
         if (!(source instanceof RowTask) || source instanceof Query) {
             return phase.task();
         }
-        Path folder = folder("phase-" + phase.name());
+        Path folder = spark.folder("phase-" + phase.name());
         return PhaseTasks.validated(
-                recipe, phase, Datasets.opened(spark(), phase.task(), model, Needs.of(recipe, phase), folder, log));
-    }
-
-    private JavaSparkContext spark() {
-        if (spark == null) {
-            spark = starter.get();
-        }
-        return spark;
-    }
-
-    private Path folder(String name) {
-        if (temporary == null) {
-            temporary = TemporaryData.on(new Storage(spark().hadoopConfiguration()));
-        }
-        return new Path(temporary.folder(), name);
+                recipe,
+                phase,
+                Datasets.opened(spark.context(), phase.task(), model, Needs.of(recipe, phase), folder, log));
     }
 
     @Override
     public void close() {
-        try {
-            if (temporary != null) {
-                temporary.close();
-            }
-        } finally {
-            if (spark != null) {
-                spark.close();
-            }
-        }
+        spark.close();
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.RecipeKeys;
 import org.waggle.common.recipe.RecipeReader;
@@ -16,13 +17,16 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.reward.external.PythonEnvironment;
+import org.waggle.executor.reward.external.PythonProgram;
 
 /**
  * An environment that the user names for use outside a training run.
  *
  * @param run the run that it comes from, whose stored code and tables it uses
  */
-public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run) {
+public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run, Storage storage) {
     /**
      * Reads an environment.
      *
@@ -39,7 +43,8 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run)
             }
             return new EnvironmentSpec(
                     new RecipeReader(components).environment(spec + "/recipe.yaml", runs.recipe(spec), overrides),
-                    Optional.of(runs.open(spec)));
+                    Optional.of(runs.open(spec)),
+                    around.storage());
         }
         String source = isFile(spec) ? spec : name;
         EnvironmentRecipe read = new RecipeReader(components, around)
@@ -47,7 +52,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run)
         if (read.environment() instanceof Environment.None) {
             throw missing(source);
         }
-        return new EnvironmentSpec(read, Optional.empty());
+        return new EnvironmentSpec(read, Optional.empty(), around.storage());
     }
 
     private static RunException missing(String source) {
@@ -79,13 +84,21 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run)
         return new String(storage.read(path), StandardCharsets.UTF_8);
     }
 
-    /** Returns the same limits and run for what the environment has become. */
-    public EnvironmentSpec with(Environment other) {
-        return new EnvironmentSpec(new EnvironmentRecipe(other, recipe.episodes(), recipe.engine()), run);
-    }
-
     /** Returns it bound to its code and tables, ready to run while {@code spark} is open. */
     public EpisodeRunner runner(LazySpark spark) {
-        return EpisodeRunner.of(spark.withTables(recipe, run));
+        return runner(spark.withTables(recipe.environment(), run));
+    }
+
+    /** As above, for the environment with its tables already bound. Its Python code travels with it. */
+    public EpisodeRunner runner(Environment withTables) {
+        Object bound = Components.replace(
+                withTables,
+                PythonEnvironment.class,
+                python -> python.bind(PythonProgram.of(python, code(python.file()))));
+        return EpisodeRunner.of(recipe, (Environment) bound);
+    }
+
+    private PythonCode code(String file) {
+        return run.map(folder -> new StoredCode(storage, folder).read(file)).orElseGet(() -> PythonCode.read(file));
     }
 }

@@ -13,16 +13,19 @@ import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.phase.ServerLimits;
 import org.waggle.driver.plan.Schedule;
+import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.GpuStage;
 import org.waggle.driver.stage.Placement;
 import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
@@ -33,6 +36,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
     void say(Session session, int finished) {
         screen.say(size(session, finished));
         tellPlacement(session);
+        checkEnvironment(session.context(), finished);
         showExamples(session, finished);
         hint(ServerLimits.slotsHint(session.context()));
         hint(RewardHacking.hint(session.context().recipe()));
@@ -46,6 +50,17 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         warnOfSampling(session, finished);
     }
 
+    private void checkEnvironment(RunContext context, int finished) {
+        if (finished < recipe.totalSteps() && EnvironmentCheck.appliesTo(context.recipe())) {
+            context.describe("open the first episode");
+            EnvironmentCheck check = new EnvironmentCheck(
+                    context.recipe(),
+                    context.environment().orElseThrow(),
+                    context.specs().get(0));
+            OnExecutor.run(spark, check::hints).forEach(this::hint);
+        }
+    }
+
     /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
     private void showExamples(Session session, int finished) {
         Recipe opened = session.context().recipe();
@@ -55,8 +70,11 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         Set<Set<TrainingSignal>> shown = new HashSet<>();
         for (PhaseRecipe phase : opened.phases()) {
             if (!phase.hasOwnTask() && ahead.contains(phase.name()) && shown.add(phase.signals())) {
-                PhaseExamples.of(opened, phase, model, opened.node(model.name()).task())
-                        .ifPresent(examples -> examples.lines().forEach(screen::say));
+                PhaseExamples.lines(
+                                session.context(),
+                                phase,
+                                opened.node(model.name()).task())
+                        .forEach(screen::say);
             }
         }
     }

@@ -6,10 +6,15 @@ import java.util.function.LongSupplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.stage.RunCode;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.policy.ModelSpec;
@@ -62,12 +67,23 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
                 deleteData(storage, folder);
                 return false;
             }
-            TrainingRun.opened(spark, recipe, folder, told -> {});
+            checkEnvironment(storage, TrainingRun.opened(spark, recipe, folder, told -> {}));
             return true;
         } catch (RuntimeException e) {
             deleteData(storage, folder);
             throw e;
         }
+    }
+
+    /** The run prints the hints when it starts. */
+    private void checkEnvironment(Storage storage, Recipe opened) {
+        opened.parts().stream().filter(EnvironmentCheck::appliesTo).findFirst().ifPresent(part -> {
+            try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
+                EpisodeRunner runner = EpisodeRunner.of(EnvironmentRecipe.of(recipe), code.environment(part));
+                ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+                OnExecutor.run(spark, new EnvironmentCheck(part, runner.environment(), model)::hints);
+            }
+        });
     }
 
     /** What another recipe left would be taken as it is. */

@@ -1,5 +1,7 @@
 package org.waggle.driver.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +75,8 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
                 PromptText.of(problem.prompt(), problem.chat()),
                 problem.answer(),
                 completion.text(),
-                completion.stop() == StopReason.LENGTH);
+                completion.stop() == StopReason.LENGTH,
+                completion.extra().getOrDefault(Completion.EPISODE, ""));
     }
 
     /** Returns the previews up to a step. An arm may have inherited those of another model, which are skipped. */
@@ -92,8 +95,14 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
 
     private static Preview read(Storage storage, Path file) {
         try {
-            return Optional.ofNullable(Json.as(Json.parse(storage.read(file)), Preview.class))
-                    .orElseThrow(IOException::new);
+            JsonNode stored = Json.parse(storage.read(file));
+            for (JsonNode row : stored.path("rows")) {
+                // Earlier releases had no episodes.
+                if (row instanceof ObjectNode keys && !keys.has("episode")) {
+                    keys.put("episode", "");
+                }
+            }
+            return Optional.ofNullable(Json.as(stored, Preview.class)).orElseThrow(IOException::new);
         } catch (IOException e) {
             throw RunException.input("Cannot read %s: it is corrupt (delete it; only the report uses it)", file);
         }

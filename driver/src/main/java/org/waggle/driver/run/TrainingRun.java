@@ -1,6 +1,5 @@
 package org.waggle.driver.run;
 
-import org.waggle.driver.phase.EnvironmentCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,6 +39,7 @@ import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.FirstProblems;
 import org.waggle.driver.phase.PhaseTasks;
@@ -102,7 +102,8 @@ public final class TrainingRun {
     public static Optional<Objection> tried(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<Objection> early = Part.objection(recipe, storage).or(() -> EnvironmentCheck.objection(recipe, storage));
+        Optional<Objection> early =
+                Part.objection(recipe, storage).or(() -> EnvironmentCheck.objection(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);
         if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
             return early;

@@ -46,8 +46,7 @@ public final class PreviewStage {
     /** Returns one group of one completion for each prompt; none for a reward model or without held-out prompts. */
     public List<Group> run(int step, Policies policies) {
         Optional<SamplingSettings> settings = settings();
-        List<RolloutRequest> requests =
-                settings.map(greedy -> requests(step, greedy)).orElse(List.of());
+        List<RolloutRequest> requests = settings.map(this::requests).orElse(List.of());
         if (requests.isEmpty()) {
             return List.of();
         }
@@ -94,11 +93,12 @@ public final class PreviewStage {
                 own.map(SamplingSettings::stop).orElse(List.of())));
     }
 
-    private List<RolloutRequest> requests(int step, SamplingSettings settings) {
+    /** The same at every step, so that the episodes before and after training have the same openings. */
+    private List<RolloutRequest> requests(SamplingSettings settings) {
         return IntStream.range(
                         0, (int) Math.min(PROMPTS, context.recipe().task().size(Split.HELD_OUT)))
                 .filter(index -> fits(index, settings))
-                .mapToObj(index -> new RolloutRequest(new GroupId(step, 0, index), index, 0, 1, 0))
+                .mapToObj(index -> new RolloutRequest(new GroupId(0, 0, index), index, 0, 1, 0))
                 .toList();
     }
 

@@ -56,7 +56,7 @@ public final class RunCode implements AutoCloseable {
     }
 
     /** Returns a recipe's environment, bound to the run's code. */
-    Environment environment(Recipe recipe) {
+    public Environment environment(Recipe recipe) {
         return (Environment) Components.replace(
                 recipe.environment(), PythonEnvironment.class, python -> python.bind(program(python)));
     }

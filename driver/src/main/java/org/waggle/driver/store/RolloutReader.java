@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.example.data.Group;
@@ -16,6 +17,8 @@ import org.apache.parquet.hadoop.api.ReadSupport;
 import org.apache.parquet.hadoop.example.GroupReadSupport;
 import org.apache.parquet.schema.MessageType;
 import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
@@ -71,6 +74,25 @@ public final class RolloutReader {
         return chats.isEmpty() ? Chat.NONE : chats.get(0);
     }
 
+    /** Returns the transcripts of a sample's group by sample index; none for single turns. */
+    public SortedMap<Integer, Trajectory> episodes(StoredSample sample) {
+        SortedMap<Integer, Trajectory> episodes = new TreeMap<>();
+        table.parts(sample.step())
+                .forEach(part -> read(part, Set.of("group_id", "sample", "extra"), row -> {
+                    if (row.getString("group_id", 0).equals(sample.group())) {
+                        entries(row.getGroup("extra", 0))
+                                .filter(entry -> entry.getString("key", 0).equals(Completion.EPISODE))
+                                .forEach(entry -> episodes.put(
+                                        row.getInteger("sample", 0), Trajectory.parse(entry.getString("value", 0))));
+                    }
+                }));
+        return episodes;
+    }
+
+    private static Stream<Group> entries(Group map) {
+        return IntStream.range(0, map.getFieldRepetitionCount(ENTRIES)).mapToObj(i -> map.getGroup(ENTRIES, i));
+    }
+
     private void read(Path part, Set<String> columns, Consumer<Group> each) {
         Configuration configuration = new Configuration(table.storage().configuration(part));
         configuration.set(ReadSupport.PARQUET_READ_SCHEMA, projection(columns).toString());
@@ -122,10 +144,7 @@ public final class RolloutReader {
 
     private static SortedMap<String, Double> rewards(Group map) {
         SortedMap<String, Double> rewards = new TreeMap<>();
-        for (int i = 0; i < map.getFieldRepetitionCount(ENTRIES); i++) {
-            Group entry = map.getGroup(ENTRIES, i);
-            rewards.put(entry.getString("key", 0), entry.getDouble("value", 0));
-        }
+        entries(map).forEach(entry -> rewards.put(entry.getString("key", 0), entry.getDouble("value", 0)));
         return rewards;
     }
 }

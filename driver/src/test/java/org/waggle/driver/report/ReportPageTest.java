@@ -15,6 +15,12 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
+import org.waggle.common.data.Action;
+import org.waggle.common.data.Observation;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.ToolCall;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.episode.Trajectory;
 import org.waggle.common.recipe.RecipeKeys;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.metrics.MetricsLine;
@@ -77,8 +83,12 @@ class ReportPageTest {
     void whatTheStagesDoNotTakeIsOther() {
         // 1.5 s a step, of which 0.5 rollout, 0.25 score, 0.25 gradient, 0.125 update
         assertThat(page(run()))
-                .contains(
-                        "<title>step 4\nrollout: 0.5\nscore: 0.25\ngradient: 0.25\nupdate: 0.125\nother: 0.375</title>");
+                .contains("<title>step 4\n"
+                        + "rollout: 0.5\n"
+                        + "score: 0.25\n"
+                        + "gradient: 0.25\n"
+                        + "update: 0.125\n"
+                        + "other: 0.375</title>");
     }
 
     @Test
@@ -111,7 +121,7 @@ class ReportPageTest {
     @Test
     void aGroupShowsEachRewardAndTheAdvantages() {
         SampleGroup group =
-                new SampleGroup("1+1=", List.of(sample("g", "2", 1, 0.5), sample("g", "4\n", 0, Double.NaN)));
+                new SampleGroup("1+1=", List.of(sample("g", "2", 1, 0.5), sample("g", "4\n", 0, Double.NaN)), Map.of());
 
         assertThat(GroupSection.html(group))
                 .contains(
@@ -126,8 +136,10 @@ class ReportPageTest {
                 0,
                 "policy",
                 "",
-                List.of(new Preview.Row(0, "p", "", "other", false), new Preview.Row(1, "q", "", "long", true)));
-        Preview after = new Preview(4, "policy", "grpo", List.of(new Preview.Row(1, "q", "", "short", false)));
+                List.of(
+                        new Preview.Row(0, "p", "", "other", false, ""),
+                        new Preview.Row(1, "q", "", "long", true, "")));
+        Preview after = new Preview(4, "policy", "grpo", List.of(new Preview.Row(1, "q", "", "short", false, "")));
 
         assertThat(PreviewSection.html(List.of(before, after)))
                 .contains("\"Before training\"><div>long […]<", "\"After grpo (step 4)\"><div>short<")
@@ -137,11 +149,11 @@ class ReportPageTest {
     @Test
     void theHeaderNamesModelDataRewardsAndCheckpoint() {
         String recipe = """
-                models: {policy: {type: pretrained, path: acme/bee, adapter: {type: lora, rank: 8}}}
-                task: {type: table, name: global_temp.waggle_f7, columns: {prompt: chat}}
-                rewards: {math: {type: math}, key: {type: model, model: acme/rm}}
-                phases: [{name: sft, task: {type: dataset, path: sft.jsonl}}, {name: grpo, task: recipe, rewards: {}}]
-                """;
+            models: {policy: {type: pretrained, path: acme/bee, adapter: {type: lora, rank: 8}}}
+            task: {type: table, name: global_temp.waggle_f7, columns: {prompt: chat}}
+            rewards: {math: {type: math}, key: {type: model, model: acme/rm}}
+            phases: [{name: sft, task: {type: dataset, path: sft.jsonl}}, {name: grpo, task: recipe, rewards: {}}]
+            """;
 
         assertThat(new SetupSection(RecipeKeys.of("r", recipe)).html("step-4"))
                 .contains(
@@ -182,8 +194,8 @@ class ReportPageTest {
 
     @Test
     void whateverTheRunHoldsThePageIsWellFormedAndHasNoScript() throws Exception {
-        SampleGroup group = new SampleGroup(NASTY, List.of(sample(NASTY, NASTY, 0, 0)));
-        Preview preview = new Preview(1, NASTY, NASTY, List.of(new Preview.Row(0, NASTY, NASTY, NASTY, false)));
+        SampleGroup group = new SampleGroup(NASTY, List.of(sample(NASTY, NASTY, 0, 0)), Map.of());
+        Preview preview = new Preview(1, NASTY, NASTY, List.of(new Preview.Row(0, NASTY, NASTY, NASTY, false, "")));
         String recipe = "{models: {m: {type: t, path: %s}}, task: %<s, rewards: {r: %<s}}".formatted(Json.line(NASTY));
         Map<String, Double> numbers = Map.of("reward/" + NASTY, 1.0, "reward/b", 1.0, "eval/" + NASTY + "/pass@1", 0.5);
         List<MetricsLine> lines = List.of(new MetricsLine(1, NASTY, NASTY, 1, numbers, List.of(NASTY)));
@@ -192,6 +204,51 @@ class ReportPageTest {
                 new ReportData(NASTY, recipe, NASTY, NASTY, lines, List.of(preview), Optional.of(group)));
 
         assertThat(parse(html).getElementsByTagName("script").getLength()).isZero();
+    }
+
+    @Test
+    void episodesAreChatsWithTheirSharedOpeningShownOnceAndAllTextEscaped() throws Exception {
+        Trajectory episode = episode(NASTY);
+        SampleGroup group = new SampleGroup("p", List.of(sample("g", "last", 1, 0)), Map.of(0, episode));
+        List<Preview> previews = Stream.of(episode, episode("another start"))
+                .map(each ->
+                        new Preview(1, "m", "rl", List.of(new Preview.Row(0, "p", "", "", false, Json.line(each)))))
+                .toList();
+        Map<String, Double> numbers =
+                Map.of("episodes/turns", 2.0, "episodes/tool_calls", 1.0, "episodes/truncated", 0.5);
+        List<MetricsLine> lines = List.of(new MetricsLine(1, "rl", "policy", 1, numbers, List.of()));
+
+        String html = ReportPage.html(new ReportData("r", "seed: 1", "", "", lines, previews, Optional.of(group)));
+
+        assertThat(parse(html).getElementsByTagName("script").getLength()).isZero();
+        assertThat(titles(html)).containsExactly("Turns and tool calls", "Episodes cut off by a limit");
+        assertThat(GroupSection.html(group))
+                .containsOnlyOnce("<b>user</b>")
+                .containsSubsequence(
+                        "<dt>Prompt</dt><dd><ol",
+                        "<b>call</b> look {&quot;at&quot;:1}",
+                        "<li class=\"error\"><b>tool &lt;script&gt;",
+                        "<b>turn reward</b> &lt;script&gt;",
+                        " 0.3333<",
+                        "<b>final reward</b> won 1<",
+                        "<b>end</b> failed after 1 turn<",
+                        "<b>failure</b> &lt;script&gt;");
+        assertThat(PreviewSection.html(previews))
+                .contains("\"Prompt\"><div>p<")
+                .containsOnlyOnce("<b>user</b> another start");
+    }
+
+    private static Trajectory episode(String prompt) {
+        Trajectory.Turn turn = new Trajectory.Turn(
+                new Action(NASTY, List.of(new ToolCall("look", "{\"at\":1}"))),
+                List.of(Observation.error(NASTY, NASTY)),
+                Map.of(NASTY, 1.0 / 3));
+        return new Trajectory(
+                Chats.tree(Chats.of(new Problem("p", prompt, "", Map.of()))),
+                List.of(turn),
+                Map.of("won", 1.0),
+                Trajectory.End.FAILED,
+                NASTY);
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
@@ -39,7 +40,7 @@ public record ExpertTask(Task task, Guarded<Environment> environment, int maxTur
         Trajectory played = new EpisodeLoop(environment, maxTurns, new Expert())
                 .run(problem, seed.at("expert").at(index), 0);
         if (played.end() == Trajectory.End.FAILED) {
-            throw RunException.input("%s", played.failure());
+            throw new RunException(FailureKind.INPUT, played.failure());
         }
         Map<String, String> extra = new TreeMap<>(problem.extra());
         if (!played.turns().isEmpty()) {
@@ -56,7 +57,16 @@ public record ExpertTask(Task task, Guarded<Environment> environment, int maxTur
     @Override
     public String demonstration(Problem problem, Seed seed) {
         String last = problem.extra().get(LAST_TURN);
-        return last == null ? task.demonstration(problem, seed) : last;
+        if (last != null) {
+            return last;
+        }
+        String own = task.hasDemonstrations() ? task.demonstration(problem, seed) : "";
+        if (own.isBlank() && !problem.extra().containsKey(ReservedExtra.REPLY)) {
+            throw RunException.input(
+                    "Missing value: completion of problem %s (SFT needs one, because %s has no expert)",
+                    problem.id(), environment.name());
+        }
+        return own;
     }
 
     private static final class Expert implements Agent {

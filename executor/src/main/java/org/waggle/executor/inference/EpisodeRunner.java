@@ -31,12 +31,15 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
     /** Each open episode has a thread, and a slot that is sized for the longest prompt allowed. */
     private static final int MAX_SLOTS = 32;
 
-    /** Returns the runner of an environment that has been bound. */
-    public static EpisodeRunner of(EnvironmentRecipe recipe) {
+    /**
+     * Returns the runner of an environment.
+     *
+     * @param bound the recipe's environment with its code and tables
+     */
+    public static EpisodeRunner of(EnvironmentRecipe recipe, Environment bound) {
         String name = "environment " + recipe.environment().getClass().getSimpleName();
         return new EpisodeRunner(
-                new Guarded<>(name, recipe.environment(), recipe.engine().componentTimeoutSeconds()),
-                recipe.episodes());
+                new Guarded<>(name, bound, recipe.engine().componentTimeoutSeconds()), recipe.episodes());
     }
 
     /** Returns the default limit on all turns and observations of an episode together. */

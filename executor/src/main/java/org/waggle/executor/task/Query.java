@@ -1,6 +1,7 @@
 package org.waggle.executor.task;
 
 import java.util.Collections;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.waggle.common.data.Auto;
@@ -52,8 +53,10 @@ public record Query(
 
     /** A query in which {@code rollouts} is what another gives, with its {@code rollout_pairs} and {@code turns}. */
     public static String over(String rollouts, String sql) {
-        return "WITH rollouts AS (%s), rollout_pairs AS (%s), turns AS (%s) SELECT * FROM (%s\n)"
-                .formatted(rollouts, RolloutPairs.SQL, RolloutTurns.SQL, sql.replaceFirst(";\\s*$", ""));
+        // Spark analyzes even a table that is not read.
+        String turns = sql.toLowerCase(Locale.ROOT).contains("turns") ? ", turns AS (" + RolloutTurns.SQL + ")" : "";
+        return "WITH rollouts AS (%s), rollout_pairs AS (%s)%s SELECT * FROM (%s\n)"
+                .formatted(rollouts, RolloutPairs.SQL, turns, sql.replaceFirst(";\\s*$", ""));
     }
 
     @Override

@@ -47,6 +47,13 @@ public final class EpisodeFormat {
                 : new Chat(tree.put(PARSES_CALLS, true).toString());
     }
 
+    /** Returns a problem whose stored tool calls render as they will once an environment has added its tools. */
+    public static Problem withCallsParsed(Problem problem) {
+        Chat chat =
+                new Chat(Chats.tree(Chats.of(problem)).put(PARSES_CALLS, true).toString());
+        return new Problem(problem.id(), problem.prompt(), chat, problem.answer(), problem.extra());
+    }
+
     /** Returns whether the schemas go into the system prompt because the chat template has no usable tool format. */
     public boolean bypassesTemplateTools() {
         return opening.has(PARSES_CALLS) && prompts.lacksToolFormat();

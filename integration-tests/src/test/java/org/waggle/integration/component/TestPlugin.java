@@ -22,6 +22,7 @@ public final class TestPlugin implements Plugin {
                 .add(Objective.class, "watched", Watched.class)
                 .add(Objective.class, "recording", RecordingObjective.class)
                 .add(Environment.class, "counter", Counter.class)
+                .add(Environment.class, "adder", Adder.class)
                 .add(Reward.class, "alternating", Alternating.class)
                 .add(Allocator.class, "broken", BrokenParts.BrokenAllocator.class)
                 .add(Composer.class, "broken", BrokenParts.BrokenComposer.class)

@@ -37,14 +37,14 @@ final class Example {
     }
 
     /** Reads a text prompt. Completions that repeat it may bring earlier turns, which are kept. */
-    void readText(boolean hasTemplate) throws BadRow {
+    void readText(boolean hasTemplate, boolean mayBeBlank) throws BadRow {
         String column = row.column(RowTask.PROMPT);
         if (Values.present(row.json(), column).path(0).has(Messages.ROLE)) {
             throw new BadRow("column '%s' is a conversation (must be named by columns.messages)", column);
         }
-        boolean hasOnlyInput = Values.isEmpty(row.value(RowTask.PROMPT))
-                && !row.text(RowTask.INPUT).isEmpty();
-        String written = hasOnlyInput ? "" : Values.text(row.json(), column);
+        boolean isBlank = Values.isEmpty(row.value(RowTask.PROMPT))
+                && (mayBeBlank || !row.text(RowTask.INPUT).isEmpty());
+        String written = isBlank ? "" : Values.text(row.json(), column);
         String text = row.extracted(RowTask.PROMPT, written);
         prompt = List.of(Messages.message(Messages.USER, text));
         List<JsonNode> repeated = completions.removePrompt(written);

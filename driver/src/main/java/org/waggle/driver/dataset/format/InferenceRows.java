@@ -64,7 +64,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             // Unlike training, inference accepts a blank prompt.
             return new Problem(value.textValue(), value.textValue(), "", Map.of());
         }
-        return new RowProblem(settings(row), hasTemplate, false).of(row);
+        return new RowProblem(settings(row), hasTemplate, false, true).of(row);
     }
 
     /** Returns the task that would read a row in the same way. */

@@ -19,10 +19,16 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  * @param hasTemplate whether text prompts go through a chat template; otherwise a system message or a transcript stays
  *     text
  * @param isSupervised whether a phase trains on the row's own completion
+ * @param mayBeBlank whether an environment will write the first message, so that the prompt may be empty
  */
-public record RowProblem(RowTask settings, boolean hasTemplate, boolean isSupervised) {
+public record RowProblem(RowTask settings, boolean hasTemplate, boolean isSupervised, boolean mayBeBlank) {
     private static final Set<String> READ_ELSEWHERE = Set.of(
             RowTask.PROMPT, RowTask.MESSAGES, RowTask.ANSWER, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
+
+    /** A reader that requires a prompt. */
+    public RowProblem(RowTask settings, boolean hasTemplate, boolean isSupervised) {
+        this(settings, hasTemplate, isSupervised, false);
+    }
 
     /** Returns the problem; its id is a hash of the prompt. */
     public Problem of(JsonNode json) throws BadRow {
@@ -32,7 +38,7 @@ public record RowProblem(RowTask settings, boolean hasTemplate, boolean isSuperv
         if (row.has(RowTask.MESSAGES)) {
             example.readConversation(isSupervised && !row.has(RowTask.ANSWER));
         } else if (row.has(RowTask.PROMPT)) {
-            example.readText(hasTemplate);
+            example.readText(hasTemplate, mayBeBlank);
         } else {
             example.readImplicit(hasTemplate);
         }

@@ -11,6 +11,7 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.source.Source;
@@ -26,6 +27,8 @@ import org.waggle.executor.score.WhereAnswered;
  * @param heldOut what reads the held-out split
  * @param takeSourceColumns whether a reward receives all columns of a row
  * @param takeTypedRows whether a reward receives them with their exact types, as TRL functions do
+ * @param openEpisodes whether the rows only open episodes, whose environment may supply the first message, the tools
+ *     and the completion
  * @param identifyByRow whether an environment builds the problem from the row, so rows with equal prompts may differ
  */
 public record Consumers(
@@ -34,10 +37,12 @@ public record Consumers(
         OfSplit heldOut,
         boolean takeSourceColumns,
         boolean takeTypedRows,
+        boolean openEpisodes,
         boolean identifyByRow)
         implements Serializable {
     /** Nothing reads the problems as they are. */
-    public static final Consumers NONE = new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false);
+    public static final Consumers NONE =
+            new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, false);
 
     /**
      * What reads one split.
@@ -78,19 +83,38 @@ public record Consumers(
                 heldOut,
                 takesRows || everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
                 takesRows || everywhere.stream().anyMatch(TrlReward::isIn),
-                recipe.environment() instanceof PythonEnvironment python
-                        && !python.factory().isEmpty());
+                recipe.hasEnvironment() && phases.stream().allMatch(Consumers::usesEnvironment),
+                buildsProblems(recipe.environment()));
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }
 
     static Consumers of(Map<String, Reward> rewards) {
         OfSplit scored = new OfSplit(WhereAnswered.wrap(rewards), 0);
-        return new Consumers(List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false);
+        return new Consumers(
+                List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false, false);
     }
 
-    Consumers withTypedRows() {
-        return new Consumers(phases, train, heldOut, true, true, identifyByRow);
+    private static boolean usesEnvironment(PhaseRecipe phase) {
+        return phase.sampling().isPresent()
+                || (!phase.hasOwnTask() && phase.signals().contains(TrainingSignal.DEMONSTRATIONS));
+    }
+
+    Consumers with(Environment environment) {
+        boolean takesRows = environment.takesSourceColumns();
+        return new Consumers(
+                phases,
+                train,
+                heldOut,
+                takeSourceColumns || takesRows,
+                takeTypedRows || takesRows,
+                !(environment instanceof Environment.None),
+                buildsProblems(environment));
+    }
+
+    private static boolean buildsProblems(Environment environment) {
+        return environment instanceof PythonEnvironment python
+                && !python.factory().isEmpty();
     }
 
     /** For rows that the rewards do not receive as they are. */
@@ -101,6 +125,7 @@ public record Consumers(
                 new OfSplit(new TreeMap<>(), heldOut.sampledTokens),
                 takeSourceColumns,
                 takeTypedRows,
+                openEpisodes,
                 identifyByRow);
     }
 

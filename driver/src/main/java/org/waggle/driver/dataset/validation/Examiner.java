@@ -30,6 +30,7 @@ import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Unfit;
+import org.waggle.executor.tokenizer.EpisodeFormat;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
@@ -85,11 +86,14 @@ public record Examiner(
 
     private Row validated(JsonNode row, ObjectNode typed, Supplier<String> place) throws BadRow {
         boolean hasTemplate = model == null || readsConversations(model.value().value());
-        Problem problem = new ReservedValues(settings, needs)
-                .added(row, typed, new RowProblem(settings, hasTemplate, needs.reply()).of(row), hasTemplate);
+        boolean opensEpisodes = needs.consumers().openEpisodes();
+        RowProblem reader = new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes);
+        Problem problem = new ReservedValues(settings, needs).added(row, typed, reader.of(row), hasTemplate);
         Fingerprint question = Examined.question(problem);
-        if (needs.consumers().identifyByRow()) {
-            question = Fingerprint.of(question.name() + problem.extra().get(ReservedExtra.COLUMNS));
+        if (needs.consumers().identifyByRow()
+                || (opensEpisodes && problem.prompt().isBlank())) {
+            question = Fingerprint.of(
+                    question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
         boolean isHeldOut = isHeldOut(question);
@@ -126,7 +130,8 @@ public record Examiner(
 
     /** Describes the limit that a problem exceeds, up to the remedy; empty if it fits. */
     private String excess(ModelSpec spec, Problem problem, boolean isHeldOut) {
-        ProblemLength length = ProblemLength.of(spec, settings, problem);
+        ProblemLength length = ProblemLength.of(
+                spec, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
 
         if (length.total() > settings.maxTokens()) {
             return "%d tokens (must be at most max-tokens %d".formatted(length.total(), settings.maxTokens());

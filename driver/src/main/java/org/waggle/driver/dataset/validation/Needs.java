@@ -70,9 +70,9 @@ public record Needs(
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
     }
 
-    /** Returns these needs with those of an environment, which may take all columns. */
+    /** Returns these needs for rows that open the episodes of an environment. */
     public Needs with(Environment environment) {
-        return environment.takesSourceColumns() ? readBy(consumers.withTypedRows()) : this;
+        return readBy(consumers.with(environment));
     }
 
     private Needs beside(@Nullable Task other) {

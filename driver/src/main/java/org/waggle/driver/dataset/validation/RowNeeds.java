@@ -40,7 +40,10 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
                 }
             }
         }
-        if (!heldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
+        if (!heldOut
+                && needs.reply()
+                && !needs.consumers().openEpisodes()
+                && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
         }
         if (!heldOut && needs.label()) {

@@ -1,0 +1,111 @@
+package org.waggle.driver.phase;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.episode.Openings;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.EpisodeFormat;
+
+/**
+ * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a
+ * failure.
+ *
+ * @param recipe whose dataset has been read
+ * @param environment the recipe's, bound to its code and tables
+ */
+public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, ModelSpec model)
+        implements Serializable {
+    /** Returns whether a part of a recipe has episodes; one that trains a reward model has none. */
+    public static boolean appliesTo(Recipe part) {
+        return part.hasEnvironment()
+                && part.phases().stream().anyMatch(phase -> phase.objective().trainsWriter());
+    }
+
+    /** Returns what is wrong with a recipe's episodes, as far as is known without opening one. */
+    public static Optional<Objection> objection(Recipe recipe, Storage storage) {
+        if (!recipe.hasEnvironment()
+                && !Components.find(recipe, EnvironmentReward.class).isEmpty()
+                && recipe.phases().stream().noneMatch(PhaseRecipe::replays)) {
+            return Optional.of(new Objection(
+                    "rewards", "Missing value: environment (the reward environment scores its episodes)"));
+        }
+        try {
+            recipe.parts().stream()
+                    .filter(EnvironmentCheck::appliesTo)
+                    .flatMap(part -> Models.ofNodes(part, storage).stream())
+                    .map(Model::spec)
+                    .forEach(EpisodeRunner::requireChatTemplate);
+            return Optional.empty();
+        } catch (RunException e) {
+            return Optional.of(new Objection("environment", String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Returns hints about the opening.
+     *
+     * @throws org.waggle.common.failure.RunException if the episode cannot be opened
+     */
+    public List<String> hints() {
+        Seed seed = new Seed(recipe.seed());
+        Problem problem = Guarded.of(recipe.task(), recipe.engine().componentTimeoutSeconds())
+                .ask("training problem 0", task -> task.problem(seed, Split.TRAIN, 0));
+        environment.askPatiently("before the first episode", it -> {
+            it.prepare();
+            return true;
+        });
+        Chat opening = Openings.of(environment, problem, seed.at("check"), 0);
+        Chat again = Openings.of(environment, problem, seed.at("check"), 1);
+        EpisodeFormat format = new EpisodeFormat(TokenizerCache.prompts(model), opening);
+        List<String> hints = new ArrayList<>();
+        if (!Chats.tree(opening).equals(Chats.tree(again))) {
+            hints.add(
+                    "%s opened problem %s differently twice with one seed, so it ignores the seed: a group then trains on the common prefix of its openings, its advantages compare different starts, and the run is not reproducible"
+                            .formatted(environment.name(), problem.id()));
+        }
+        if (format.bypassesTemplateTools()) {
+            hints.add("the model's chat template has no tool format that Waggle can parse, so the tool schemas go into"
+                    + " the system prompt, and calls are written in <tool_call> tags");
+        }
+        int tokens = format.prompt().length;
+        if (tokens > room()) {
+            hints.add(
+                    "the opening of problem %s has %,d tokens, so its episodes will fail (must be at most %,d: episodes.max-prompt-tokens, or the context length minus max-tokens)"
+                            .formatted(problem.id(), tokens, room()));
+        }
+        return hints;
+    }
+
+    private int room() {
+        int sampled = Stream.concat(
+                        recipe.phases().stream().flatMap(phase -> phase.sampling().stream()),
+                        recipe.evaluators().values().stream().map(Evaluator::sampling))
+                .mapToInt(SamplingSettings::maxTokens)
+                .max()
+                .orElse(0);
+        return Math.min(recipe.episodes().maxPromptTokens(), model.shape().maxPositions() - sampled);
+    }
+}

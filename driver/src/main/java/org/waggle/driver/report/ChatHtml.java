@@ -1,0 +1,41 @@
+package org.waggle.driver.report;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.driver.chart.Markup;
+
+/** Shows the episodes of one problem as chats, escaping all text. An opening that they share is shown once. */
+record ChatHtml(List<Trajectory> episodes) {
+    private boolean shareOpening() {
+        return episodes.stream().map(Trajectory::opening).distinct().count() == 1;
+    }
+
+    /** Returns the shared opening, or the problem's prompt if there is none. */
+    String prompt(String otherwise) {
+        return shareOpening() ? html(TranscriptLine.opening(episodes.get(0).opening())) : Markup.escape(otherwise);
+    }
+
+    String of(Trajectory episode) {
+        return html(Stream.of(
+                        shareOpening() ? List.<TranscriptLine>of() : TranscriptLine.opening(episode.opening()),
+                        TranscriptLine.afterOpening(episode),
+                        episode.failure().isEmpty()
+                                ? List.<TranscriptLine>of()
+                                : List.of(new TranscriptLine(TranscriptLine.Kind.ERROR, "failure", episode.failure())))
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    private static String html(List<TranscriptLine> lines) {
+        return lines.stream()
+                .map(line -> "<li class=\"%s\"><b>%s</b> %s</li>"
+                        .formatted(
+                                line.kind().name().toLowerCase(Locale.ROOT),
+                                Markup.escape(line.label()),
+                                Markup.escape(line.text())))
+                .collect(Collectors.joining("", "<ol class=\"chat\">", "</ol>"));
+    }
+}

@@ -1,0 +1,52 @@
+package org.waggle.driver.spark;
+
+import java.io.Serializable;
+import java.util.List;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+
+/** Runs a check in one task, for code that needs what only executors may have, such as an environment's packages. */
+public final class OnExecutor {
+    private OnExecutor() {}
+
+    /** Returns lines for the user. */
+    @FunctionalInterface
+    public interface Lines extends Serializable {
+        /** Runs the check. */
+        List<String> get();
+    }
+
+    private record Result(List<String> lines, @Nullable RunException failure) implements Serializable {}
+
+    /**
+     * Returns the lines of a check.
+     *
+     * @throws RunException as the check does, without retrying it
+     */
+    public static List<String> run(JavaSparkContext spark, Lines check) {
+        // A tokenizer is too large for a task's closure.
+        Broadcast<Message<Lines>> sent = spark.broadcast(new Message<>(check));
+        try {
+            Result result = spark.parallelize(List.of(0), 1)
+                    .map(any -> new Message<>(result(sent.value().value())))
+                    .first()
+                    .value();
+            if (result.failure() != null) {
+                throw result.failure();
+            }
+            return result.lines();
+        } finally {
+            sent.destroy();
+        }
+    }
+
+    private static Result result(Lines check) {
+        try {
+            return new Result(List.copyOf(check.get()), null);
+        } catch (RunException e) {
+            return new Result(List.of(), new RunException(e.kind(), String.valueOf(e.getMessage())));
+        }
+    }
+}

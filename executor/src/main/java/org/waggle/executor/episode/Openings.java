@@ -1,0 +1,26 @@
+package org.waggle.executor.episode;
+
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Episode;
+import org.waggle.executor.guard.Guarded;
+
+/** Reads the opening of an episode without playing it. */
+public final class Openings {
+    private Openings() {}
+
+    /**
+     * Opens and closes an episode; the parameters are those of {@link Environment#open}.
+     *
+     * @throws org.waggle.common.failure.RunException if the environment fails
+     */
+    public static Chat of(Guarded<Environment> environment, Problem problem, Seed group, int sample) {
+        String about = "opening problem " + problem.id();
+        Episode opened = GuardedEpisode.call(environment, about, it -> it.open(problem, group, sample));
+        try (Episode episode = new GuardedEpisode(environment, opened, about)) {
+            return episode.opening();
+        }
+    }
+}
