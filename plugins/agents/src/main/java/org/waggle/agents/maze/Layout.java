@@ -24,11 +24,13 @@ record Layout(int size, Cell key, Cell exit, Cell start) {
         return layout;
     }
 
-    static Optional<Layout> drawn(int size, Seed seed) {
+    /** Draws the start, and the key and exit unless {@code goals} has them. Empty if two cells coincide. */
+    static Optional<Layout> drawn(int size, String goals, Seed seed) {
         Function<String, Cell> cell = name -> new Cell(
                 (int) seed.at(name).at(0).below(size), (int) seed.at(name).at(1).below(size));
-        return Optional.of(new Layout(size, cell.apply("key"), cell.apply("exit"), cell.apply("start")))
-                .filter(Layout::isValid);
+        Cell key = goals.isEmpty() ? cell.apply("key") : Cell.parse(goals);
+        Cell exit = goals.isEmpty() ? cell.apply("exit") : Cell.parse(goals.substring(3));
+        return Optional.of(new Layout(size, key, exit, cell.apply("start"))).filter(Layout::isValid);
     }
 
     private boolean isValid() {

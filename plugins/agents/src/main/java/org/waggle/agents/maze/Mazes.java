@@ -16,9 +16,9 @@ public record Mazes(
         int side,
 
         @Default("''")
-        @Doc("One layout to train on, as size,key,exit,start, such as 6,05,50,00; nothing is then held out. Empty"
-                + " generates layouts.")
-        String layout,
+        @Doc("Fixed cells of the key and the exit, such as 03,22, so that only the start varies. Empty varies all"
+                + " three.")
+        String goals,
 
         @Default("256") @Doc("Number of held-out problems.") long heldOut,
 
@@ -29,10 +29,11 @@ public record Mazes(
     public Mazes {
         Check.that(side >= 3 && side <= 9, "side", side, "must be from 3 to 9");
         DrawnTask.check(heldOut, heldOutShare, 0);
-        if (!layout.isEmpty()) {
-            Layout.parse(layout);
-            heldOut = 0;
-        }
+        Check.that(
+                goals.matches("|([0-%1$d]{2}),(?!\\1)[0-%1$d]{2}".formatted(side - 1)),
+                "goals",
+                goals,
+                "must be two different cells of the grid, such as 01,22");
     }
 
     @Override
@@ -47,7 +48,7 @@ public record Mazes(
 
     @Override
     public Problem drawn(Seed seed, Split split) {
-        Layout maze = layout.isEmpty() ? question(seed, split, each -> Layout.drawn(side, each)) : Layout.parse(layout);
+        Layout maze = question(seed, split, each -> Layout.drawn(side, goals, each));
         return new Problem(
                 maze.toString(), maze.toString(), String.valueOf(maze.start().towards(maze.key())), Map.of());
     }

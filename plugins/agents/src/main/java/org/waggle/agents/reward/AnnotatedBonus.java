@@ -36,6 +36,8 @@ import org.waggle.common.spi.StepContext;
  */
 @Doc("An intrinsic reward for observations that an annotator labels as helpful during training (ONI).")
 public record AnnotatedBonus(
+        @Default("{type: judge, model: policy, question: 'An agent observed this message. Does it show progress"
+                + " towards the goal?'}")
         @Doc("Reward that labels observations, usually an LLM judge. It receives each as a completion of the goal.")
         Reward annotator,
 

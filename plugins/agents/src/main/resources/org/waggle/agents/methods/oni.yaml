@@ -1,18 +1,12 @@
 about: >-
-  PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge labels the observations of episodes as helpful
-  or not, and a classifier distills the labels into turn rewards; set rewards.intrinsic.annotator.model. Unlike in the
+  PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named policy, labels the
+  observations of episodes as helpful or not, and a classifier distills the labels into turn rewards. Unlike in the
   paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is synchronous, and
   there is no ranking variant.
 paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 keys:
   type: rl
-  rewards:
-    extrinsic: environment
-    intrinsic:
-      type: oni
-      annotator:
-        type: judge
-        question: The response is a message that an agent observed. Does it show progress towards the goal?
+  rewards: {extrinsic: environment, intrinsic: oni}
   composer: {type: weighted-sum, weights: {extrinsic: 10, intrinsic: 0.4}}
   advantage: gae
   selector: all

@@ -1,0 +1,60 @@
+package org.waggle.agents;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.waggle.agents.eef.ExpertRestarts;
+import org.waggle.agents.maze.Maze;
+import org.waggle.agents.maze.Mazes;
+import org.waggle.agents.reward.AnnotatedBonus;
+import org.waggle.agents.reward.DistillationBonus;
+import org.waggle.agents.reward.ScoreIncrements;
+import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Plugin;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.contract.ComponentContract;
+import org.waggle.executor.contract.TaskContract;
+import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.reward.Regex;
+
+/** The contracts of the extension points, kept by the components of this module. */
+class AgentsContractTest {
+    private static final Mazes MAZES = new Mazes(4, "", 256, 0.2);
+
+    @Nested
+    class Registered extends ComponentContract {
+        @Override
+        protected Plugin plugin() {
+            return new AgentsPlugin();
+        }
+
+        @Override
+        protected List<Component> components() {
+            Reward environment = new EnvironmentReward("");
+            return List.of(
+                    MAZES,
+                    new Maze(12, 0.1, false, List.of("success"), 0.5, 0),
+                    new ScoreIncrements(2, "score"),
+                    new AnnotatedBonus(
+                            new Regex("!", Regex.Extent.PART),
+                            "Win.",
+                            0.5,
+                            AnnotatedBonus.Distillation.RETRIEVAL,
+                            3,
+                            3,
+                            1e-4,
+                            32),
+                    new DistillationBonus(1, 64, 3e-4, 32),
+                    new ExpertRestarts(5, 1, "", 50, environment, 1));
+        }
+    }
+
+    @Nested
+    class Tasks extends TaskContract {
+        @Override
+        protected Stream<Task> tasks() {
+            return Stream.of(MAZES, new Mazes(6, "55,50", 64, 0.3));
+        }
+    }
+}
