@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from support.cli import LAUNCHER, SPARK, environment, from_jsonl, run, to_jsonl
+from support.cli import LAUNCHER, ROOT, SPARK, environment, from_jsonl, run, to_jsonl
 
 RECIPE = Path(__file__).with_name("sums.yaml")
 POLICY = "checkpoints/step-000002/policy"
@@ -70,6 +70,14 @@ def test_evaluate(launch, trained):
 
 def test_generate(launch, trained):
     assert re.fullmatch(r"1\+2=[\d+=]{0,3}\n", launch("generate", trained, "1+2=", "--max-tokens", "3"))
+
+
+def test_play(launch):
+    lines = launch("play", ROOT / "recipes/maze.yaml", "--action", "n").splitlines()
+
+    assert lines[0].startswith("user: ")
+    assert lines[1] == "assistant: n"
+    assert "end: no_action after 1 turn" in lines
 
 
 def test_logprobs(launch, trained):

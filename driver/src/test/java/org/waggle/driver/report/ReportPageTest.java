@@ -82,13 +82,14 @@ class ReportPageTest {
     @Test
     void whatTheStagesDoNotTakeIsOther() {
         // 1.5 s a step, of which 0.5 rollout, 0.25 score, 0.25 gradient, 0.125 update
-        assertThat(page(run()))
-                .contains("<title>step 4\n"
-                        + "rollout: 0.5\n"
-                        + "score: 0.25\n"
-                        + "gradient: 0.25\n"
-                        + "update: 0.125\n"
-                        + "other: 0.375</title>");
+        assertThat(page(run())).contains("""
+            <title>step 4
+            rollout: 0.5
+            score: 0.25
+            gradient: 0.25
+            update: 0.125
+            other: 0.375</title>\
+            """);
     }
 
     @Test
