@@ -81,9 +81,10 @@ class ApplicationJarIT {
     }
 
     @Test
-    void itHasNoNativeLibtorch() throws IOException {
+    void itHasNeitherLibtorchNorDuckDb() throws IOException {
         try (ZipFile zip = new ZipFile(jar().toFile())) {
             assertThat(zip.stream().map(ZipEntry::getName))
+                    .noneMatch(name -> name.contains("duckdb"))
                     .noneMatch(name -> name.contains("libtorch") || name.startsWith("META-INF/maven/org.apache"))
                     .contains("jnilib/linux-x86_64/cpu/libdjl_torch.so", "jnilib/linux-x86_64/cu128/libdjl_torch.so");
         }

@@ -35,6 +35,7 @@ public final class Secrets {
                     "(headers[\"']?[:=] *\\{)(?:" + QUOTED + "|\\$\\{\\w++}|[^}\\n])++",
                     "(headers(?:\\.[\\w-]++)?=)(?!\\{)(?:" + QUOTED + "|[^\"'(\\n]*[^\"'(\\s])",
                     "(authorization[\"']?[:=] *)(?:" + QUOTED + "|(?:(?:bearer|basic) +)?[^\\s,}\"']++)",
+                    "((?<=[;?&])\\w{0,30}(?:pwd|token|secret)=)[^\\s;&\"']++",
                     "((?:api[-_]?key|password)[\"']?[:=] *)(?:" + QUOTED + "|[^\\s,;&}\"']++)")
             .map(setting -> Pattern.compile(setting, Pattern.CASE_INSENSITIVE))
             .toList();

@@ -29,7 +29,7 @@ public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Databas
     }
 
     private static String shown(Snapshot table) {
-        return name(table).stream().map(part -> Identifiers.shown(part, "\"")).collect(Collectors.joining("."));
+        return name(table).stream().map(part -> Quoting.shown(part, "\"")).collect(Collectors.joining("."));
     }
 
     @Override
@@ -39,7 +39,9 @@ public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Databas
             try (Statement seed = connection.createStatement()) {
                 seed.execute("SELECT setseed(0)");
             }
-            return new LimitedQuery(connection, limits).run(sql);
+            // DuckDB's streamed results lose their error messages, so a LIMIT bounds the result instead.
+            String limited = "FROM query(%s) LIMIT %s".formatted(Quoting.literal(sql), limits.maxResultRows() + 1);
+            return new LimitedQuery(connection, limits).run(limited, new SqlText(sql));
         });
     }
 
@@ -65,7 +67,7 @@ public record DuckDb(List<Snapshot> tables, SqlLimits limits) implements Databas
     private String schemas(LimitedQuery queries) throws SQLException {
         List<String> lines = new ArrayList<>();
         for (Snapshot table : tables) {
-            lines.add(shown(table) + queries.columnsOf(Identifiers.quoted(name(table))));
+            lines.add(shown(table) + queries.columnsOf(Quoting.quoted(name(table))));
         }
         return String.join("\n", lines);
     }

@@ -49,13 +49,13 @@ final class DuckDbFile implements AutoCloseable {
             for (Snapshot table : tables) {
                 List<String> name = DuckDb.name(table);
                 if (name.size() > 1) {
-                    statement.execute("CREATE SCHEMA IF NOT EXISTS " + Identifiers.quoted(name.subList(0, 1)));
+                    statement.execute("CREATE SCHEMA IF NOT EXISTS " + Quoting.quoted(name.subList(0, 1)));
                 }
                 statement.execute("CREATE TABLE %s AS FROM read_parquet(%s, hive_partitioning = false) ORDER BY ALL"
-                        .formatted(Identifiers.quoted(name), download(table)));
+                        .formatted(Quoting.quoted(name), download(table)));
                 if (name.size() > 1 && isUnambiguous(table, tables)) {
                     statement.execute("CREATE VIEW IF NOT EXISTS %s AS FROM %s"
-                            .formatted(Identifiers.quoted(name.subList(1, 2)), Identifiers.quoted(name)));
+                            .formatted(Quoting.quoted(name.subList(1, 2)), Quoting.quoted(name)));
                 }
             }
         }
@@ -83,15 +83,14 @@ final class DuckDbFile implements AutoCloseable {
             try (InputStream in = storage.fileSystem(remote).open(remote)) {
                 Files.copy(in, local);
             }
-            literals.add("'" + local.toString().replace("'", "''") + "'");
+            literals.add(Quoting.literal(local.toString()));
         }
         return literals;
     }
 
     /** Opens an instance that cannot write, spill, read other files, load extensions or change its settings. */
     DuckDBConnection openRestricted(int memoryMib) throws SQLException {
-        DuckDBConnection instance = connect(
-                Map.of("duckdb.read_only", "true", "jdbc_stream_results", "true", "memory_limit", memoryMib + "MiB"));
+        DuckDBConnection instance = connect(Map.of("duckdb.read_only", "true", "memory_limit", memoryMib + "MiB"));
         try (Statement statement = instance.createStatement()) {
             for (String restriction : RESTRICTIONS) {
                 statement.execute(restriction);

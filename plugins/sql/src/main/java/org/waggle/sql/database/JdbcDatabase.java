@@ -23,12 +23,13 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
 
     @Override
     public QueryResult query(String sql) throws QueryException {
-        String select = new SqlText(sql).singleSelect();
+        SqlText text = new SqlText(sql);
+        String select = text.singleSelect();
         JdbcUrl target = new JdbcUrl(url);
         try (Connection connection = target.connect()) {
             boolean isInTransaction = restrict(connection);
             try {
-                return new LimitedQuery(connection, limits).run(select);
+                return new LimitedQuery(connection, limits).run(select, text);
             } finally {
                 if (isInTransaction && !connection.isClosed()) {
                     connection.rollback();

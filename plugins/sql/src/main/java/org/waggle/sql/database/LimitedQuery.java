@@ -16,8 +16,8 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
     private static final int MAX_RESULT_MIB = 64;
     private static final int FETCHED_ROWS = 1000;
 
-    /** JDBC's own timeout has whole seconds, and does not cover the fetching of a streamed result. */
-    QueryResult run(String sql) throws SQLException, QueryException {
+    /** JDBC's own timeout has whole seconds, and does not cover fetching. */
+    QueryResult run(String sql, SqlText original) throws SQLException, QueryException {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         try (Statement statement = connection.createStatement()) {
             statement.setFetchSize(FETCHED_ROWS);
@@ -25,7 +25,7 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
                             (long) (limits.timeoutSeconds() * 1e9), TimeUnit.NANOSECONDS)
                     .exceptionallyAsync(late -> late instanceof TimeoutException && cancel(statement));
             try (ResultSet rows = statement.executeQuery(sql)) {
-                QueryResult result = new QueryResult(columns(rows), rows(rows), new SqlText(sql).isOrdered());
+                QueryResult result = new QueryResult(columns(rows), rows(rows), original.isOrdered());
                 requireInTime(done);
                 return result;
             }
@@ -93,7 +93,7 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
             ResultSetMetaData columns = none.getMetaData();
             List<String> typed = new ArrayList<>();
             for (int i = 1; i <= columns.getColumnCount(); i++) {
-                typed.add(Identifiers.shown(
+                typed.add(Quoting.shown(
                                 columns.getColumnLabel(i),
                                 connection.getMetaData().getIdentifierQuoteString())
                         + " " + columns.getColumnTypeName(i));

@@ -7,18 +7,15 @@ import java.util.List;
  * The result of a query.
  *
  * @param rows of {@link Values}, with null for NULL
- * @param isOrdered whether the query has an outermost ORDER BY; if not, the rows are sorted by their values
+ * @param isOrdered whether the query has an outermost ORDER BY
  */
 public record QueryResult(List<String> columns, List<List<Object>> rows, boolean isOrdered) {
-    /** Sorts an unordered result, so that it does not depend on the query plan. */
-    public QueryResult {
-        rows = isOrdered ? rows : rows.stream().sorted(Values::compare).toList();
-    }
-
-    /** Returns a header and the first rows, with cells separated by {@code |}. */
+    /** Returns a header and the first rows. Unordered rows are sorted, so that no query plan changes the text. */
     public String text(int maxRows) {
         List<String> lines = new ArrayList<>(List.of(String.join(" | ", columns)));
-        rows.stream().limit(maxRows).forEach(row -> lines.add(Values.line(row)));
+        (isOrdered ? rows.stream() : rows.stream().sorted(Values::compare))
+                .limit(maxRows)
+                .forEach(row -> lines.add(Values.line(row)));
         if (rows.isEmpty()) {
             lines.add("(no rows)");
         } else if (rows.size() > maxRows) {

@@ -3,9 +3,9 @@ package org.waggle.sql.database;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Writes the names of tables and columns. */
-final class Identifiers {
-    private Identifiers() {}
+/** Quotes names and strings. */
+final class Quoting {
+    private Quoting() {}
 
     /** Returns a name, in quotes unless it is a plain word. */
     static String shown(String name, String quote) {
@@ -15,6 +15,11 @@ final class Identifiers {
     /** Returns a qualified name for DuckDB, with every part in quotes. */
     static String quoted(List<String> parts) {
         return parts.stream().map(part -> quoted(part, "\"")).collect(Collectors.joining("."));
+    }
+
+    /** Returns a string literal for DuckDB. */
+    static String literal(String text) {
+        return quoted(text, "'");
     }
 
     private static String quoted(String name, String quote) {
