@@ -22,6 +22,7 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.OpenedTags;
 
 /**
  * Samples each completion as an episode. Only sampled tokens are trained; all others have log-probability and entropy
@@ -75,7 +76,14 @@ public record Episodes(
             Trajectory trajectory = loop.run(request.problem(), request.seed().at("environment"), sample);
             int filler = batch.prompts().tokenizer().endOfSequence();
             Completion completion = EpisodeCompletion.of(sample, request.round(), agent.turns(), trajectory, filler);
-            return new Played(agent.turns().isEmpty() ? new int[0] : agent.prompt(), completion, loop.episode());
+            if (agent.turns().isEmpty()) {
+                return new Played(new int[0], completion, loop.episode());
+            }
+            String prompt = batch.prompts().tokenizer().decodeVerbatim(agent.prompt());
+            return new Played(
+                    agent.prompt(),
+                    OpenedTags.noted(prompt, List.of(completion)).get(0),
+                    loop.episode());
         }
     }
 
