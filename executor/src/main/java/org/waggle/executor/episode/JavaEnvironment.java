@@ -27,6 +27,11 @@ public record JavaEnvironment(
     }
 
     @Override
+    public void prepare() {
+        instance(className).prepare();
+    }
+
+    @Override
     public boolean hasTimeLimit() {
         return instance(className).hasTimeLimit();
     }

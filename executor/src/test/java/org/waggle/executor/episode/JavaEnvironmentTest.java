@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -69,6 +70,11 @@ class JavaEnvironmentTest {
                 .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString());
 
         assertThat(code).isZero();
+    }
+
+    @Test
+    void everyMethodOfTheInterfaceIsForwarded() {
+        assertThat(JavaEnvironment.class.getMethods()).noneMatch(Method::isDefault);
     }
 
     @Test

@@ -29,6 +29,7 @@ final class ServerProcess implements AutoCloseable {
         end "$0"
         """;
 
+    private static final int BUFFER_CHARACTERS = 8192;
     private static final int KEPT_CHARACTERS = 400;
     private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -104,14 +105,17 @@ final class ServerProcess implements AutoCloseable {
 
     private void readLines(Consumer<String> lines) {
         StringBuilder line = new StringBuilder();
+        char[] buffer = new char[BUFFER_CHARACTERS];
         try (Reader output = process.inputReader(UTF_8)) {
-            for (int character = output.read(); character >= 0; character = output.read()) {
-                if (character == '\n') {
-                    lines.accept(line.toString());
-                    line.setLength(0);
-                } else if (line.append((char) character).length() > Service.MAX_RESPONSE_SIZE) {
-                    lost.complete("it sent more than %,d characters".formatted(Service.MAX_RESPONSE_SIZE));
-                    return;
+            for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
+                for (int i = 0; i < count; i++) {
+                    if (buffer[i] == '\n') {
+                        lines.accept(line.toString());
+                        line.setLength(0);
+                    } else if (line.append(buffer[i]).length() > Service.MAX_RESPONSE_SIZE) {
+                        lost.complete("it sent more than %,d characters".formatted(Service.MAX_RESPONSE_SIZE));
+                        return;
+                    }
                 }
             }
         } catch (IOException e) {
@@ -120,7 +124,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private void readErrors() {
-        char[] buffer = new char[KEPT_CHARACTERS];
+        char[] buffer = new char[BUFFER_CHARACTERS];
         try (Reader output = process.errorReader(UTF_8)) {
             for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
                 String text = errors.get() + new String(buffer, 0, count);

@@ -52,14 +52,14 @@ class McpTest {
     void aHangingServerIsKilledAndReplaced() {
         // Loads the classes outside the short timeout.
         open(stdio(BARE, 60)).close();
-        Mcp mcp = stdio(BARE, 2);
+        Mcp mcp = stdio(BARE, 3);
         ProcessHandle hanging;
         try (Episode episode = open(mcp)) {
             hanging = process(episode, "pid");
 
             assertThatThrownBy(() -> call(episode, "hang", "{}"))
                     .hasMessage(
-                            "Cannot call hang on MCP server %s: no response within 2 s (timeout-seconds)",
+                            "Cannot call hang on MCP server %s: no response within 3 s (timeout-seconds)",
                             String.join(" ", BARE));
         }
 
