@@ -6,21 +6,25 @@ modules whose sources the run stores with the function.
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import dis
 import functools
 import hashlib
 import io
+import itertools
 import json
 import linecache
 import pickle
+import random
 import re
 import sys
 import sysconfig
 import threading
 from collections.abc import Callable
 from pathlib import Path
-from types import CodeType, FunctionType, ModuleType
-from typing import Any
+from types import BuiltinMethodType, CodeType, FunctionType, MethodType, ModuleType
+from typing import Any, get_type_hints
 
 import pyspark
 from pyspark import cloudpickle as _cloudpickle
@@ -30,6 +34,7 @@ cloudpickle: Any = _cloudpickle  # It has no type annotations.
 _FRAMEWORK = {"__main__", "py4j", "pyspark", "waggle"}
 _STANDARD_LIBRARY = Path(sysconfig.get_path("stdlib"))
 _RESERVED_NAMES = {"mean", "std", "dropped", "type"}
+_STORED = "cloudpickle"
 _CACHED_FUNCTION = type(functools.cache(len))
 # cloudpickle has one global list of the modules that it pickles by value.
 _REGISTRY_LOCK = threading.Lock()
@@ -49,44 +54,72 @@ def reward_entry(function: Callable[..., Any], folder: Path) -> dict[str, str]:
     Raises TypeError if the function cannot be pickled.
     """
     name = reward_name(function)
+    return {"type": "trl", "file": _written(function, folder, name, f"the reward function {name}"), "function": name}
+
+
+class Bundle:
+    """An environment's tools, classes and reward functions. They are pickled together, so that they share their globals."""
+
+    def __init__(self) -> None:
+        self._members: dict[str, Any] = {}
+
+    def add(self, member: Any) -> str:
+        """Returns the name that a recipe refers to it by."""
+        stem = "environments" if isinstance(member, dict) else reward_name(member)
+        name = next(name for name in (stem + "_" * count for count in itertools.count()) if name not in self._members)
+        self._members[name] = member
+        return name
+
+    def write(self, folder: Path) -> str:
+        """Returns the path of the pickle; raises TypeError if a member cannot be pickled."""
+        return _written(self._members, folder, "environment", ", ".join(self._members))
+
+
+def _written(value: Any, folder: Path, stem: str, shown: str) -> str:
     try:
-        pickler = _pickled(function)
+        pickler = _pickled(value, has_tools=isinstance(value, dict))
     except Exception as failure:
         raise TypeError(
-            f"Cannot send the reward function {name} to the executors: {failure} (create clients, locks and files inside "
+            f"Cannot send {shown} to the executors: {failure} (create clients, locks and files inside "
             "the function or in a module that it imports, and use no SparkSession or DataFrame in it)"
         ) from None
-    content = json.dumps(pickler.manifest()).encode() + b"\n" + pickler.output.getvalue()
-    file = folder / f"{name}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
+    manifest = pickler.manifest() | ({"bundle": True} if isinstance(value, dict) else {})
+    content = json.dumps(manifest).encode() + b"\n" + pickler.output.getvalue()
+    file = folder / f"{stem}-{hashlib.sha256(content).hexdigest()[:12]}.pkl"
     file.write_bytes(content)
-    return {"type": "trl", "file": str(file), "function": name}
+    return str(file)
 
 
-def dumps(value: Any) -> bytes:
-    """Pickles a value, including what it uses of the user's own modules."""
-    return _pickled(value).output.getvalue()
+def stored(value: Any) -> dict[str, str]:
+    """Returns a JSON value with the pickle, which includes what the value uses of the user's own modules."""
+    return {_STORED: base64.b64encode(_pickled(value, has_tools=True).output.getvalue()).decode()}
 
 
-def loads(content: bytes) -> Any:
-    """Unpickles the result of `dumps`, which runs code."""
-    return pickle.loads(content)
+def is_stored(value: Any) -> bool:
+    """Returns whether `stored` returned the value."""
+    return isinstance(value, dict) and _STORED in value
 
 
-def _pickled(value: Any) -> _Pickler:
+def restored(value: Any) -> Any:
+    """Unpickles the result of `stored`, which runs code. Any other value is returned as it is."""
+    return pickle.loads(base64.b64decode(value[_STORED])) if is_stored(value) else value
+
+
+def _pickled(value: Any, *, has_tools: bool) -> _Pickler:
     own = {name: module for name, module in sys.modules.copy().items() if _is_own(name, module)}
     with _REGISTRY_LOCK:
         added = [own[name] for name in own.keys() - cloudpickle.list_registry_pickle_by_value()]
         try:
             for module in added:
                 cloudpickle.register_pickle_by_value(module)
-            return _Pickler(value, own)
+            return _Pickler(value, own, has_tools)
         except (pickle.PicklingError, TypeError, ValueError, RuntimeError, AttributeError):
             # A module holds something like a client or a lock. Executors then import its stored source instead.
             pass
         finally:
             for module in added:
                 cloudpickle.unregister_pickle_by_value(module)
-        return _Pickler(value, own)
+        return _Pickler(value, own, has_tools)
 
 
 def _is_own(name: str, module: object) -> bool:
@@ -104,10 +137,11 @@ def _is_installed(path: Path) -> bool:
 class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
     """Pickles a value, and records the modules and source lines that it uses."""
 
-    def __init__(self, value: Any, own: dict[str, ModuleType]) -> None:
+    def __init__(self, value: Any, own: dict[str, ModuleType], has_tools: bool) -> None:
         self.output = io.BytesIO()
         super().__init__(self.output)
         self._own = own
+        self._has_tools = has_tools
         self._modules: set[str] = set()
         self._lines: dict[str, dict[int, str]] = {}
         self.dump(value)
@@ -125,7 +159,11 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             if cached.__module__ in by_value or "<locals>" in cached.__qualname__:
                 # By default it is pickled by name, which another process cannot look up.
                 return functools.partial(_cached(), **cached.cache_parameters()), (cached.__wrapped__,)
-        return super().reducer_override(value)
+        if isinstance(value, MethodType | BuiltinMethodType) and value.__self__ is vars(random)["_inst"]:
+            # After `from random import choice`, the default would copy the generator, which no seed then reaches.
+            return getattr, (random, value.__name__)
+        reduced = super().reducer_override(value)
+        return _with_hints(value, reduced) if self._has_tools else reduced
 
     def _record(self, code: CodeType) -> None:
         module = ""
@@ -150,6 +188,15 @@ class _Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             "modules": sorted(name for name in self._modules if name.partition(".")[0] not in _FRAMEWORK),
             "lines": self._lines,
         }
+
+
+def _with_hints(value: Any, reduced: Any) -> Any:
+    """Evaluates the type hints that a possible tool has as strings, because the pickle lacks the names in them."""
+    is_possible_tool = isinstance(value, FunctionType) and reduced is not NotImplemented and value.__doc__
+    if is_possible_tool and any(isinstance(hint, str) for hint in value.__annotations__.values()):
+        with contextlib.suppress(Exception):  # They may name what only type checkers import.
+            reduced[2][1]["__annotations__"] = get_type_hints(value)
+    return reduced
 
 
 def _cached() -> Callable[..., Any]:

@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 from pyspark.sql import SparkSession
 
+from waggle._environments import Environment
+from waggle._functions import Bundle
 from waggle._jvm import java
+from waggle._keys import as_json, kebab
 from waggle._messages import KEYWORD
-from waggle._params import ArgumentError
 from waggle._rewards import channels
 from waggle.errors import Error
 
 
 def override(keyword: str, path: str, value: Any) -> str:
     """Returns an override that messages attribute to a keyword."""
-    return f"{KEYWORD}{keyword} {path}={_json(keyword, value)}"
+    return f"{KEYWORD}{keyword} {path}={as_json(keyword, value)}"
 
 
-def overrides(spark: SparkSession, method: str, params: Mapping[str, Any], scratch: Path) -> Iterator[str]:
-    """Yields the overrides in order. Reward functions are written to the scratch folder."""
+def overrides(
+    spark: SparkSession, method: str, params: Mapping[str, Any], environment: Environment, scratch: Path
+) -> Iterator[str]:
+    """Yields the overrides in order. Python code is written to the scratch folder."""
     waggle = java(spark).org.waggle
     training = waggle.driver.table.TableTraining
     maps = set(training.keywords().namedMaps())
@@ -35,41 +38,44 @@ def overrides(spark: SparkSession, method: str, params: Mapping[str, Any], scrat
     if isinstance(model, str):
         yield override("model", "models.policy.path", training.model(spark._jsparkSession, model))
     else:
-        yield override("model", "models.policy", _kebab(model, maps))
-    rewards = channels(values.pop("reward", []), scratch)
+        yield override("model", "models.policy", kebab(model, maps))
+    rewards, entry = _entries(values.pop("reward", []), environment, scratch)
+    named = list(rewards)
+    if environment.has_reward() and "environment" not in map(_type, rewards.values()):
+        rewards.setdefault("environment", "environment")
+    if environment:
+        yield override("environment", "environment", kebab(entry, maps))
+    if environment.episodes():
+        yield override("max_tool_calling_iterations", "episodes", environment.episodes())
     if rewards:
-        yield override("reward", "rewards", _kebab(rewards, maps, "rewards"))
+        yield override("reward", "rewards", kebab(rewards, maps, "rewards"))
     yield override("method", "phases", method)
     for keyword, given in (values | keys).items():
         key = keyword.replace("_", "-")
-        value = _kebab(given, maps, key)
+        value = kebab(given, maps, key)
         setting = waggle.common.recipe.Setting.named(key).orElse(None)
         if setting is None:
             yield override(keyword, f"phases[0].{key}", value)
         else:
-            yield setting.override(KEYWORD + keyword, _json(keyword, value))
+            yield setting.override(KEYWORD + keyword, as_json(keyword, value))
     if weights is not None:
-        if not isinstance(weights, list) or len(weights) != len(rewards):
-            raise Error(f"Invalid reward_weights: {weights} (must be a list with one weight for each of {len(rewards)} rewards)")
-        yield override("reward_weights", "phases[0].composer.weights", dict(zip(rewards, weights, strict=True)))
+        if not isinstance(weights, list) or len(weights) != len(named):
+            raise Error(f"Invalid reward_weights: {weights} (must be a list with one weight for each of {len(named)} rewards)")
+        all_weights = dict.fromkeys(rewards, 1) | dict(zip(named, weights, strict=True))
+        yield override("reward_weights", "phases[0].composer.weights", all_weights)
     for path, value in settings.items():
-        yield f"{path}={_json(path, _kebab(value, maps, path.rpartition('.')[2]))}"
+        yield f"{path}={as_json(path, kebab(value, maps, path.rpartition('.')[2]))}"
 
 
-def _kebab(value: Any, maps: Collection[str], parent: str = "") -> Any:
-    """Spells recipe keys with dashes. The names in maps, such as columns and rewards, are the user's and stay."""
-    if isinstance(value, list):
-        return [_kebab(item, maps) for item in value]
-    if not isinstance(value, dict):
-        return value
-    if parent in maps:
-        return {name: _kebab(item, maps) for name, item in value.items()}
-    keys = {str(key).replace("_", "-"): item for key, item in value.items()}
-    return {key: _kebab(item, maps, key) for key, item in keys.items()}
+def _entries(reward: Any, environment: Environment, scratch: Path) -> tuple[dict[str, Any], Any]:
+    """Returns the recipe's rewards and environment. With one file, they run in one process, as they do in TRL."""
+    if not environment.has_code:
+        return channels(reward, scratch), environment.environment
+    code = Bundle()
+    entry, rewards = environment.entry(code), channels(reward, code)
+    shared = {"file": code.write(scratch)} | {key: value for key, value in entry.items() if key == "executable"}
+    return {name: shared | keys if _type(keys) == "trl" else keys for name, keys in rewards.items()}, entry | shared
 
 
-def _json(keyword: str, value: Any) -> str:
-    try:
-        return json.dumps(value)
-    except TypeError:
-        raise ArgumentError(f"Invalid {keyword}: {value!r} (must consist of numbers, strings, lists and dicts)") from None
+def _type(reward: Any) -> Any:
+    return reward.get("type") if isinstance(reward, dict) and "file" not in reward else reward

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from waggle._environments import Factory, Tools
 from waggle._params import Component, PathLike, param
 from waggle._rewards import Rewards
 from waggle.estimator import Method, ModelLike, keywords
@@ -268,6 +269,10 @@ class RlPhase(Method):
         task: Component | None = None,
         completions: str | None = None,
         rewards: Component | None = None,
+        tools: Tools | None = None,
+        environment_factory: Factory | None = None,
+        environment: str | Mapping[str, Any] | None = None,
+        max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
@@ -329,6 +334,10 @@ class RlPhase(Method):
             completions: Source of completions. By default the policy generates them; recorded replays the phase's query
                 with its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.
             rewards: Reward functions that replace the recipe's in this phase; {} uses the recipe's.
+            tools: Functions that the policy may call, with type hints and Google-style docstrings, as in TRL.
+            environment_factory: A class or function that creates an environment as in TRL, or a dict of these.
+            environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
+            max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.

@@ -2,21 +2,19 @@
 
 from __future__ import annotations
 
-import base64
 import itertools
 import re
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path, PurePath
 from typing import Any
 
-from waggle._functions import dumps, loads, reward_entry, reward_name
+from waggle import _functions
+from waggle._functions import Bundle, is_stored, restored, reward_entry, reward_name
 from waggle._params import ArgumentError, PathLike, plain
 from waggle.model import Model
 
 Reward = PathLike | Mapping[str, Any] | Model | Callable[..., Any]
 Rewards = Reward | Sequence[Reward]
-
-_PICKLE = "cloudpickle"
 
 
 def checked(reward: Any) -> Any:
@@ -40,26 +38,28 @@ def stored(reward: Any) -> Any:
     """Replaces functions by their pickles, which only `channels` loads: loading a trainer runs no code."""
     if isinstance(reward, list):
         return [stored(one) for one in reward]
-    return {_PICKLE: base64.b64encode(dumps(reward)).decode()} if callable(reward) else reward
+    return _functions.stored(reward) if callable(reward) else reward
 
 
-def channels(reward: Any, folder: Path) -> dict[str, Any]:
-    """Returns recipe entries by unique names, in the given order. Functions are written to the folder."""
-    if isinstance(reward, dict) and _PICKLE not in reward:
+def channels(reward: Any, code: Path | Bundle) -> dict[str, Any]:
+    """Returns recipe entries by unique names, in the given order.
+
+    Functions are written to a folder, or added to a bundle; their entries then lack the file.
+    """
+    if isinstance(reward, dict) and not is_stored(reward):
         return {"reward": reward}
     entries: dict[str, Any] = {}
     for one in reward if isinstance(reward, list) else [reward]:
-        name, entry = _channel(one, folder)
+        name, entry = _channel(restored(one), code)
         names = itertools.chain([name], (f"{name}-{number}" for number in itertools.count(2)))
         entries[next(free for free in names if free not in entries)] = entry
     return entries
 
 
-def _channel(reward: Any, folder: Path) -> tuple[str, Any]:
-    if isinstance(reward, dict) and _PICKLE in reward:
-        reward = loads(base64.b64decode(reward[_PICKLE]))
+def _channel(reward: Any, code: Path | Bundle) -> tuple[str, Any]:
     if callable(reward):
-        return reward_name(reward), reward_entry(reward, folder)
+        entry = {"type": "trl", "function": code.add(reward)} if isinstance(code, Bundle) else reward_entry(reward, code)
+        return reward_name(reward), entry
     if isinstance(reward, dict):
         return str(reward.get("function") or reward.get("type", "reward")), reward
     # The name that a recipe's `rewards: VALUE` gives.

@@ -15,7 +15,7 @@ from waggle.watching import watched
 
 
 def resume(run: PathLike) -> Model:
-    """Resumes a run from its latest checkpoint, with the settings, data and reward functions that it stored."""
+    """Resumes a run from its latest checkpoint, with the settings, data and code that it stored."""
     spark, folder = any_session(), os.fspath(run)
     training = java(spark).org.waggle.driver.table.TableTraining
     return train(spark, folder, lambda out, stop: training.resume(spark._jsparkSession, folder, out, stop))
@@ -35,4 +35,6 @@ def train(spark: SparkSession, folder: str, start: Callable[[JavaObject, JavaObj
             out.close()
 
     watched(logged, stop.request, lambda: str(jvm.org.waggle.driver.table.TableTraining.page(spark._jsparkSession, folder)))
-    return Model(folder)
+    model = Model(folder)
+    model._trained_run = model.path
+    return model

@@ -20,7 +20,8 @@ from pyspark.ml.param import Param
 from pyspark.ml.util import DefaultParamsReader, DefaultParamsWriter, MLReadable, MLWritable, MLWriter
 from pyspark.sql import DataFrame
 
-from waggle import _rewards, _trl
+from waggle import _environments, _functions, _rewards, _trl
+from waggle._environments import Environment, with_prompts
 from waggle._jvm import java, translated
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, alias, param, plain
@@ -84,6 +85,10 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     reward = param("reward", "A reward or a list of rewards.", _rewards.checked)
     reward_funcs = alias("reward")
     reward_weights = param("reward_weights", "One weight per reward.")
+    tools = param("tools", "Functions that the policy may call.", _environments.checked_tools)
+    environment_factory = param("environment_factory", "Creates an environment's instances.", _environments.checked_factory)
+    environment = param("environment", "An environment's type or keys.", _environments.checked_keys)
+    max_tool_calling_iterations = param("max_tool_calling_iterations", "Turns whose tool calls are run.")
     lora = param("lora", CommonSettings.lora.doc, _trl.lora)
     peft_config = alias("lora")
     recipe_settings = param("recipe_settings", "Other recipe values by path.", _settings)
@@ -193,7 +198,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     def fit(self, table: object, *, params: Sequence[ParamMap], eval_dataset: object = None) -> list[Model]: ...
 
     @overload
-    def fit(self, *, dataset: object, params: ParamMap | None = None) -> Model: ...
+    def fit(self, *, dataset: object = None, run: PathLike | None = None, params: ParamMap | None = None) -> Model: ...
 
     def fit(
         self, table: object = None, run: Any = None, *, params: Any = None, eval_dataset: object = None, dataset: object = None
@@ -202,6 +207,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
         Args:
             table, dataset: A Spark or pandas DataFrame, a datasets.Dataset, a list of dicts, or the path of data files.
+                An environment that generates its own problems needs none.
             run: The run folder, which executors must be able to write. By default output_dir or runs/METHOD, with a
                 number appended if it already holds a run.
             params: Params that override the trainer's; a list of them returns a list of models. As elsewhere in
@@ -218,37 +224,47 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
     def _fit(self, dataset: object, run: PathLike | None = None, held_out: object = None) -> Model:
         values = self._values()
-        if held_out is not None and not _evaluates(values):
+        environment = Environment.taken_from(values)
+        if held_out is not None and not environment and not _evaluates(values):
             warnings.warn(
                 "eval_dataset is not evaluated: Waggle computes no validation loss (set reward to score its completions)",
                 stacklevel=3,
             )
         base, prompts, output = (values.pop(name, None) for name in ("output_dir", "inputCol", "outputCol"))
-        table = None if isinstance(dataset, str | os.PathLike) else data_frame(dataset)
+        needs_no_prompts = dataset is None and environment.has_problems
+        table = None if needs_no_prompts or isinstance(dataset, str | os.PathLike) else data_frame(dataset)
+        if table is not None and prompts is None and environment.environment_factory is not None:
+            needs_no_prompts = with_prompts(table) is not table
+            table, held_out = with_prompts(table), None if held_out is None else with_prompts(data_frame(held_out))
         spark = any_session() if table is None else table.sparkSession
         training = java(spark).org.waggle.driver.table.TableTraining
         with _FITTING, tempfile.TemporaryDirectory() as scratch, ExitStack() as views, translated():
             task = _file_task(dataset, prompts, held_out) if table is None else _table_task(table, prompts, held_out, views)
             folder = os.fspath(run) if run else training.free(spark._jsparkSession, base or f"runs/{self.name}")
-            job = training("{}", [*task, *overrides(spark, self.name, values, Path(scratch))], folder)
+            job = training("{}", [*task, *overrides(spark, self.name, values, environment, Path(scratch))], folder)
             start = (
                 functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
             )
-            return train(spark, folder, start).setParams(outputCol=output)
+            model = train(spark, folder, start).setParams(outputCol=output)
+        model._needs_no_prompts = needs_no_prompts
+        return model
 
     def save(self, path: PathLike) -> None:
-        """Saves the trainer's Params, including its reward functions."""
+        """Saves the trainer's Params, including its reward functions, tools and environment."""
         self.write().save(os.fspath(path))
 
     def write(self) -> MLWriter:
         """Returns a writer for the trainer's Params."""
         storable = self.copy()
         storable._paramMap = {self.getParam(name): value for name, value in self._values().items()}
+        for name in ("tools", "environment_factory"):
+            if (code := self._values().get(name)) is not None and not _functions.is_stored(code):
+                storable.set(self.getParam(name), _functions.stored(code))
         return DefaultParamsWriter(storable.setParams(reward=_rewards.stored(self._values().get("reward"))))
 
     @classmethod
     def load(cls: type[_Self], path: PathLike) -> _Self:
-        """Loads a saved trainer. Its reward functions are unpickled only by `fit`."""
+        """Loads a saved trainer. Its code is unpickled only by `fit`."""
         return cast(_Self, cls.read().load(os.fspath(path)))
 
     @classmethod
@@ -275,6 +291,10 @@ def _evaluates(values: Mapping[str, Any]) -> bool:
 
 
 def _file_task(path: object, prompts: str | None, held_out: object) -> list[str]:
+    if path is None:
+        if prompts is not None or held_out is not None:
+            raise ArgumentError("Cannot use inputCol or eval_dataset without training data")
+        return [override("table", "task", "blank")]
     if prompts is not None:
         raise ArgumentError("Cannot use inputCol with a path (pass a DataFrame, or set task.columns in settings)")
     task = [override("table", "task.path", plain(path))]

@@ -5,6 +5,9 @@ from __future__ import annotations
 
 import os
 import re
+import tempfile
+from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from pyspark import ml
@@ -12,6 +15,7 @@ from pyspark.ml.param import Param, TypeConverters
 from pyspark.ml.util import JavaMLWritable, JavaMLWriter, MLReadable, MLReader
 from pyspark.sql import DataFrame, SparkSession
 
+from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools, with_prompts
 from waggle._jvm import JavaObject, is_running, java, translated
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
 from waggle._tables import any_session, data_frame
@@ -48,6 +52,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         super().__init__()
         self._path = path
         self._java: JavaObject = None
+        # Set only by training: loading a model must not bring its run's code with it.
+        self._trained_run: str | None = None
+        self._needs_no_prompts = False
         self._opened: tuple[SparkSession, JavaObject] | None = None
 
     def __repr__(self) -> str:
@@ -64,6 +71,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     @path.setter
     def path(self, path: PathLike) -> None:
         self._path, self._java, self._opened = os.fspath(path), None, None
+        self._trained_run, self._needs_no_prompts = None, False
 
     @property
     def metrics(self) -> DataFrame:
@@ -74,6 +82,11 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     def rollouts(self) -> DataFrame:
         """The completions that the run sampled, with their prompts, rewards and advantages."""
         return self._of_run("rollouts")
+
+    @property
+    def turns(self) -> DataFrame:
+        """The turns of the episodes that the run sampled, with their tool calls and observations."""
+        return self._of_run("turns")
 
     def _of_run(self, name: str) -> DataFrame:
         spark = any_session()
@@ -111,6 +124,11 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         max_tokens: int | None = None,
         max_completion_length: int | None = None,
         seed: int | None = None,
+        tools: Tools | None = None,
+        environment_factory: Factory | None = None,
+        environment: PathLike | Mapping[str, Any] | None = None,
+        max_tool_calling_iterations: int | None = None,
+        episodes: Mapping[str, Any] | None = None,
         params: ParamMap | None = None,
         dataset: object = None,
     ) -> DataFrame:
@@ -118,41 +136,70 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
         A completion depends only on the prompt, the model and the seed. Arguments override the model's Params.
 
+        With tools or an environment, each row is an episode: the completion is its last turn, and a column ending in _episode
+        has the transcript. A model that `fit` or `resume` returned uses those of its run; a loaded one uses none by default.
+
         Args:
             table, dataset: A Spark or pandas DataFrame, a datasets.Dataset, or a list of dicts.
             question: A column of texts or conversations; by default that of training, else question, prompt or messages.
             answer: The new column; by default "answer", or "prediction" if that is taken.
             temperature, top_p, top_k, min_p: Sampling settings; the default temperature of 0 is greedy decoding.
-            max_tokens, max_completion_length: Maximum completion length; 256 by default.
+            max_tokens, max_completion_length: Maximum completion length; 256 by default, or 1024 for an episode.
             seed: Random seed; 1 by default.
+            tools, environment_factory, max_tool_calling_iterations: As for training.
+            environment: As for training, or a run folder, whose stored code then runs, or "none" for single turns.
+            episodes: Limits for the given tools or environment, such as {"max_turns": 20}.
             params: Params to override. As elsewhere in Spark ML, they may be the second argument.
         """
         if isinstance(question, dict):
             question, params = None, question
         if max_tokens is not None and max_completion_length is not None:
             raise ArgumentError("Cannot set both max_tokens and max_completion_length: they are the same setting")
-        return self._transform(
-            data_frame(dataset if table is None else table),
-            params,
-            inputCol=question,
-            outputCol=answer,
-            temperature=temperature,
-            topP=top_p,
-            topK=top_k,
-            minP=min_p,
-            maxTokens=max_completion_length if max_tokens is None else max_tokens,
-            seed=seed,
+        given = Environment(
+            None if tools is None else checked_tools(tools),
+            None if environment_factory is None else checked_factory(environment_factory),
+            None if environment is None else checked_keys(environment),
+            max_tool_calling_iterations,
         )
+        rows = data_frame(dataset if table is None else table)
+        # The JVM reads the code at once, and sends it with the query.
+        with tempfile.TemporaryDirectory() as scratch:
+            return self._transform(
+                with_prompts(rows) if not question and (self._needs_no_prompts or environment_factory) else rows,
+                params,
+                given.spec(rows.sparkSession, episodes or {}, Path(scratch)) if given or episodes else None,
+                inputCol=question,
+                outputCol=answer,
+                temperature=temperature,
+                topP=top_p,
+                topK=top_k,
+                minP=min_p,
+                maxTokens=max_completion_length if max_tokens is None else max_tokens,
+                seed=seed,
+            )
 
     def score(self, table: object, question: str | None = None, reply: str = "answer", score: str = "score") -> DataFrame:
         """Adds the log-probability of the completions in the column `reply`, and a column that explains a missing one."""
-        return self._transform(data_frame(table), inputCol=question, replyCol=reply, outputCol=score)
+        return self._transform(data_frame(table), None, "", inputCol=question, replyCol=reply, outputCol=score)
 
-    def _transform(self, dataset: DataFrame, params: ParamMap | None = None, **values: Any) -> DataFrame:
+    def _transform(
+        self, dataset: DataFrame, params: ParamMap | None = None, environment: str | None = None, **values: Any
+    ) -> DataFrame:
         spark = dataset.sparkSession
         opened = self.open(spark)
         with translated():
-            return DataFrame(self.copy(params).setParams(**values)._to_java().transformWith(opened, dataset._jdf), spark)
+            stage = self.copy(params).setParams(**values)._to_java()
+            if environment is None:
+                environment = "" if stage.getOrDefault(stage.replyCol()) else self._trained_environment(spark)
+            return DataFrame(stage.setEnvironment(environment).transformWith(opened, dataset._jdf), spark)
+
+    def _trained_environment(self, spark: SparkSession) -> str:
+        """Returns the folder of the run that this process trained, if it has an environment."""
+        if self._trained_run is None:
+            return ""
+        waggle = java(spark).org.waggle
+        runs = waggle.executor.model.RunFolders(waggle.common.storage.Storage(spark._jsc.hadoopConfiguration()))
+        return self._trained_run if waggle.driver.run.EnvironmentSpec.typeOfRun(runs, self._trained_run).isPresent() else ""
 
     def open(self, spark: SparkSession) -> JavaObject:
         """Returns the JVM's handle of the model; executors keep its weights loaded from one table to the next."""

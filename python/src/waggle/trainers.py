@@ -16,7 +16,10 @@ __all__ = [
     "Dpo",
     "DpoNorm",
     "DrGrpo",
+    "Eef",
+    "EefExplore",
     "EntropySft",
+    "GRa",
     "Grpo",
     "Gspo",
     "GuiG1",
@@ -26,6 +29,8 @@ __all__ = [
     "LightIf",
     "Luce",
     "MasterRm",
+    "MultiTurn",
+    "Oni",
     "Orpo",
     "Pairs",
     "PfPpo",
@@ -33,6 +38,7 @@ __all__ = [
     "Ppo",
     "Raft",
     "RaftPlusPlus",
+    "Rdd",
     "Redi",
     "Reinforce",
     "ReinforceAda",
@@ -232,6 +238,38 @@ class DrGrpo(RlPhase):
     name = "dr-grpo"
 
 
+class Eef(SftPhase):
+    """Exploring Expert Failures (EEF). SFT on what all earlier eef-explore phases found: the expert's successes, the
+    policy's solutions with the expert turns that made them possible, and recoveries from the expert's errors. Other
+    expert turns are masked. Unlike in the paper, each round continues from the previous one instead of the base model,
+    and the two selection rules are one reading of its description.
+
+    Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 2e-5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    objective=cross-entropy, task=query.
+    """
+
+    name = "eef"
+
+
+class EefExplore(RlPhase):
+    """The exploration phase of EEF. Restarts the policy from six states of each failed expert trajectory, without
+    training. Follow it with an eef phase.
+
+    Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
+
+    Defaults: steps=1, problems=256, learning_rate=auto, max_completion_length=512, temperature=1, top_p=1, top_k=0,
+    min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
+    allocator=expert-restarts, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none,
+    epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "eef-explore"
+
+
 class EntropySft(SftPhase):
     """Entropy-preserving SFT, the cold start for light-if. Trains only on the tokens whose loss is highest relative to the
     policy's entropy.
@@ -244,6 +282,24 @@ class EntropySft(SftPhase):
     """
 
     name = "entropy-sft"
+
+
+class GRa(RlPhase):
+    """Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count only if the
+    reward named outcome is at least 0.5. That threshold is not the paper's; it suits outcome levels such as 0 (nothing
+    submitted), 0.1 (empty), 0.5 (wrong) and 1 (correct).
+
+    Paper: Gated Reward Accumulation, arXiv:2508.10548
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=gated-by-priority, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "g-ra"
 
 
 class Grpo(RlPhase):
@@ -387,6 +443,43 @@ class MasterRm(SftPhase):
     name = "master-rm"
 
 
+class MultiTurn(RlPhase):
+    """PPO for multi-turn episodes, with the paper's settings. GAE runs over the policy's tokens only, and each turn's
+    reward lands on its last token. Use the score-increments reward for dense rewards. Unlike in the paper, the KL
+    penalty is in the loss instead of the reward, the critic is a value head on the policy, and the environment decides
+    what a turn without an end token does.
+
+    Paper: A Practitioner's Guide to Multi-turn Agentic Reinforcement Learning, arXiv:2510.01132
+
+    Defaults: steps=200, problems=256, learning_rate=auto 1e-6, num_generations=1, max_completion_length=512,
+    temperature=0.7, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2, epsilon_high=0.2, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop,
+    advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "multi-turn"
+
+
+class Oni(RlPhase):
+    """PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge labels the observations of episodes as
+    helpful or not, and a classifier distills the labels into turn rewards; set rewards.intrinsic.annotator.model.
+    Unlike in the paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is
+    synchronous, and there is no ranking variant.
+
+    Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae, selector=all, epochs=1,
+    mini_batches=1, objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "oni"
+
+
 class Orpo(PairsPhase):
     """Odds Ratio Preference Optimization (ORPO). Combines SFT on the chosen completion with an odds-ratio penalty on the
     rejected one, without a reference model.
@@ -491,6 +584,23 @@ class RaftPlusPlus(RlPhase):
     """
 
     name = "raft-plus-plus"
+
+
+class Rdd(RlPhase):
+    """PPO with an exploration bonus by random distribution distillation (RDD). A predictor learns noisy targets around a
+    random network of each observation, so that its error estimates 1 / visits. Unlike in the paper, both networks read
+    hashed character n-grams and have one hidden layer, and one critic values both rewards.
+
+    Paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae, selector=all, epochs=1,
+    mini_batches=1, objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "rdd"
 
 
 class Redi(PairsPhase):

@@ -1,0 +1,146 @@
+"""Tools and environment classes as they are written for TRL."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import shutil
+import time
+from pathlib import Path
+from random import randrange
+from runpy import run_path
+from typing import Literal
+
+import pytest
+import waggle
+
+MODELS = run_path(str(Path(__file__).parents[2] / "integration-tests/src/test/python/support/tool_models.py"))
+SMALL = {
+    "steps": 2,
+    "problems": 2,
+    "num_generations": 4,
+    "max_completion_length": 400,
+    "settings": {"engine.lanes": 1, "engine.rollout-lanes": 1, "engine.slots": 8},
+}
+QUESTIONS = [{"prompt": [{"role": "user", "content": f"What do {n} teas cost?"}], "count": n} for n in range(8)]
+
+
+@pytest.fixture(scope="module")
+def policy(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    call = {"name": "lookup", "arguments": {"item": "tea"}}
+    return MODELS["save_tool_model"](tmp_path_factory.mktemp("policy"), call, answers=True)
+
+
+def lookup(item: Literal["tea", "jam"]) -> int:
+    """Returns a price.
+
+    Args:
+        item: The product.
+    """
+    time.sleep(0.01)
+    return randrange(1000)
+
+
+def tool_results(completions, **kwargs):
+    return [sum(int(message["content"]) for message in messages if message["role"] == "tool") for messages in completions]
+
+
+class Shop:
+    def reset(self, day, **row):
+        self.calls = 0
+        return f"Day {day.isoformat()}, code {randrange(10**6)}"
+
+    async def lookup(self, item: str) -> str:
+        """Returns a price.
+
+        Args:
+            item: The product.
+        """
+        self.calls += 1
+        raise LookupError(f"no {item}")
+
+    def get_reward(self) -> float:
+        return self.calls
+
+
+def squared_calls(environments, prompts, **kwargs):
+    assert all(prompt[-1]["content"].startswith("Day 2025-01-") for prompt in prompts)
+    return [shop.calls**2 if isinstance(shop, Shop) else None for shop in environments]
+
+
+def test_tools_train_resume_to_the_same_weights_and_transform(spark, policy, tmp_path):
+    trainer = waggle.Grpo(model=policy, tools=[lookup], reward=tool_results, max_tool_calling_iterations=1, save_steps=1, **SMALL)
+    trainer.save(tmp_path / "trainer")
+    model = waggle.Grpo.load(tmp_path / "trainer").fit(QUESTIONS, tmp_path / "run")
+
+    turns = model.turns.collect()
+    totals = {(turn.group_id, turn["sample"]): turn.reward for turn in turns}
+    for turn in turns:
+        totals[turn.group_id, turn["sample"]] -= sum(int(observation.content) for observation in turn.observations)
+    assert set(totals.values()) == {0}
+    assert {(turn.turn, len(turn.observations)) for turn in turns if turn.tool_calls} == {(1, 1), (2, 0)}
+
+    last = tmp_path / "run/checkpoints/step-000002"
+    weights = (last / "policy/model.safetensors").read_bytes()
+    shutil.rmtree(last)
+    model = waggle.resume(tmp_path / "run")
+    assert (last / "policy/model.safetensors").read_bytes() == weights
+
+    sampling = {"temperature": 1, "max_tokens": 400}
+    played = model.transform(QUESTIONS, **sampling).collect()
+    loaded = waggle.Model.load(model.path)
+    assert loaded.transform(QUESTIONS, tools=[lookup], max_tool_calling_iterations=1, **sampling).collect() == played
+    assert loaded.transform(QUESTIONS).columns == ["prompt", "count", "answer", "answer_reason"]
+    assert any(row.answer == MODELS["ANSWER"] and len(row.answer_episode.turns) > 1 for row in played)
+    (schema,) = json.loads(played[0].answer_episode.opening)["tools"]
+    assert schema["function"]["parameters"]["properties"]["item"]["enum"] == ["tea", "jam"]
+
+
+def test_an_environment_class_gets_typed_rows_without_prompts_and_is_read_by_rewards(spark, policy, tmp_path):
+    days = [{"day": datetime.date(2025, 1, day)} for day in range(1, 9)]
+    trainer = waggle.Rloo(model=policy, environment_factory=Shop, reward=squared_calls, reward_weights=[10], **SMALL)
+
+    model = trainer.fit(days[:6], tmp_path / "run", eval_dataset=days[6:])
+
+    rollouts = model.rollouts.collect()
+    episodes = [json.loads(row.extra["episode"]) for row in rollouts]
+    calls = [sum(len(turn["observations"]) for turn in episode["turns"]) for episode in episodes]
+    assert max(calls) > 1
+    assert [row.reward for row in rollouts] == [count + 10 * count**2 for count in calls]
+    assert len({json.dumps(episode["opening"]) for episode in episodes}) == 4
+    assert {row.content for row in model.turns.selectExpr("inline(observations)").collect()} == {"{'error': 'no tea'}"}
+    assert "eval/held-out-squared_calls/mean-score" in model.metrics.columns
+    assert "Day 2025-01-01" in model.transform(days[:1], max_tokens=50).first().answer_episode.opening
+
+
+def test_mistakes_stop_the_run_with_one_message(spark, policy, tmp_path):
+    def undocumented(item: str):
+        pass
+
+    dropping = waggle.Grpo(model=policy, tools=[undocumented], reward=tool_results, failed_rewards="drop", **SMALL)
+    with pytest.raises(waggle.Error, match="the tool undocumented cannot be described: it has no docstring"):
+        dropping.fit(QUESTIONS, tmp_path / "a")
+    with pytest.raises(waggle.Error, match=r"(?s)failed: AttributeError.*\nTraceback .*\n +return f\"Day "):
+        waggle.Grpo(model=policy, environment_factory=Shop, **SMALL).fit([{"day": 1}], tmp_path / "b")
+    with pytest.raises(TypeError, match="Invalid environment_factory: a Shop"):
+        waggle.Grpo(environment_factory=Shop())
+
+
+def test_a_gymnasium_environment_needs_no_dataset(spark, policy, tmp_path):
+    class Countdown:
+        def reset(self, *, seed=None, options=None):
+            self.left = 1 + seed % 3
+            return f"{self.left} left", {}
+
+        def step(self, action):
+            self.left -= 1
+            return f"{self.left} left", len(action), self.left == 0, False, {}
+
+    trainer = waggle.Grpo(model=policy, environment_factory=Countdown, environment="gym", **SMALL)
+    trainer.settings["task.held-out"] = 2
+
+    turns = trainer.fit(run=tmp_path / "run").turns.collect()
+
+    assert len({(turn.group_id, turn["sample"]) for turn in turns}) == 16
+    assert all(turn.observations[0].content == f"{turn.turn_count - turn.turn} left" for turn in turns)
+    assert all(turn.turn_rewards == {"reward": len(turn.text)} for turn in turns)
