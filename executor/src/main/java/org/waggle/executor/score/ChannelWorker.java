@@ -67,7 +67,7 @@ public record ChannelWorker(
             if (why == null) {
                 order.add(place);
             } else {
-                missing(RunException.input("%s", why), group.with(List.of(completion)), place, failures);
+                missing(new RunException(FailureKind.INPUT, why), group.with(List.of(completion)), place, failures);
             }
         }
         if (failures.isEmpty()) {

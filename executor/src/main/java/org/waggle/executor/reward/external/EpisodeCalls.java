@@ -85,8 +85,9 @@ record EpisodeCalls(PythonEnvironment spec, PythonProgram program) {
             String message = "The %s failed: %s took longer than %d s (timeout-seconds)"
                     .formatted(spec, what, spec.timeoutSeconds());
             String stack = abandon(process, episode, message);
-            throw RunException.input(
-                    "%s", stack.isEmpty() ? message : message + "\nTraceback (most recent call last):\n" + stack);
+            throw new RunException(
+                    FailureKind.INPUT,
+                    stack.isEmpty() ? message : message + "\nTraceback (most recent call last):\n" + stack);
         }
     }
 

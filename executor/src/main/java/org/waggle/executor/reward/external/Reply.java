@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.stream.StreamSupport;
 import org.waggle.common.data.Scores;
+import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /** What comes back: {@code {"scores": [...]}} or {@code {"error": "..."}}. */
@@ -50,7 +51,7 @@ final class Reply {
                             from,
                             response.path("error").asText(),
                             response.path("traceback").asText());
-            throw RunException.input("%s", message.strip());
+            throw new RunException(FailureKind.INPUT, message.strip());
         }
         return response;
     }
