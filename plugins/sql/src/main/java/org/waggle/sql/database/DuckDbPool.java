@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
 import org.duckdb.DuckDBConnection;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -25,10 +26,12 @@ final class DuckDbPool {
     private static final Map<Key, SoftReference<DuckDbPool>> POOLS = new HashMap<>();
     private static final Cleaner CLEANER = Cleaner.create();
 
-    private final BlockingDeque<DuckDBConnection> idle;
-    private final int memoryMib;
+    private final BlockingDeque<DuckDBConnection> idle = new LinkedBlockingDeque<>();
+    private final SqlLimits limits;
+    private final Deadline deadline;
+    private volatile long lastTakenNanos = System.nanoTime();
 
-    private record Key(List<String> snapshots, int memoryMib) {}
+    private record Key(List<String> snapshots, SqlLimits limits) {}
 
     /** Work on a connection. */
     @FunctionalInterface
@@ -37,12 +40,12 @@ final class DuckDbPool {
     }
 
     private DuckDbPool(DuckDb database) {
+        limits = database.limits();
+        deadline = new Deadline("DuckDB", limits);
         try (DuckDbFile file = new DuckDbFile()) {
             file.importTables(database.tables());
-            memoryMib = database.limits().memoryMib();
-            idle = new LinkedBlockingDeque<>();
             for (int i = 0; i < INSTANCES; i++) {
-                idle.add(file.openRestricted(memoryMib));
+                idle.add(file.openRestricted(limits.memoryMib()));
             }
         } catch (IOException | SQLException e) {
             throw new RunException(FailureKind.RESOURCE, "Cannot import the tables into DuckDB: " + e.getMessage(), e);
@@ -52,9 +55,7 @@ final class DuckDbPool {
     }
 
     static synchronized DuckDbPool of(DuckDb database) {
-        Key key = new Key(
-                database.tables().stream().map(Snapshot::id).toList(),
-                database.limits().memoryMib());
+        Key key = new Key(database.tables().stream().map(Snapshot::id).toList(), database.limits());
         SoftReference<DuckDbPool> cached = POOLS.get(key);
         DuckDbPool pool = cached == null ? null : cached.get();
         if (pool == null) {
@@ -67,6 +68,10 @@ final class DuckDbPool {
     /** Waits for an instance, and works on a fresh connection to it. */
     <T> T withConnection(Work<T> work) throws QueryException {
         DuckDBConnection instance = take();
+        return deadline.await(() -> on(instance, work));
+    }
+
+    private <T> T on(DuckDBConnection instance, Work<T> work) throws QueryException {
         try (Connection connection = instance.duplicate()) {
             return work.on(connection);
         } catch (SQLException e) {
@@ -83,16 +88,24 @@ final class DuckDbPool {
         }
         // DuckDB's message has byte counts that vary between runs.
         return message.contains("Out of Memory Error")
-                ? new QueryException("the query exceeded the memory limit of %s MiB".formatted(memoryMib))
+                ? new QueryException("the query exceeded the memory limit of %s MiB".formatted(limits.memoryMib()))
                 : QueryException.of(failure);
     }
 
     private DuckDBConnection take() {
         try {
-            return idle.takeFirst();
+            DuckDBConnection instance;
+            while ((instance = idle.pollFirst(1, TimeUnit.SECONDS)) == null) {
+                if (System.nanoTime() - lastTakenNanos > deadline.duration().toNanos()) {
+                    throw new RunException(
+                            FailureKind.RESOURCE,
+                            "Cannot query DuckDB: all its instances run queries that cannot be cancelled");
+                }
+            }
+            lastTakenNanos = System.nanoTime();
+            return instance;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Cannot query DuckDB: interrupted", e);
+            throw deadline.interrupted(e);
         }
     }
 

@@ -2,7 +2,6 @@ package org.waggle.sql.database;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +25,10 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
         SqlText text = new SqlText(sql);
         String select = text.singleSelect();
         JdbcUrl target = new JdbcUrl(url);
+        return new Deadline(target.toString(), limits).await(() -> query(target, select, text));
+    }
+
+    private QueryResult query(JdbcUrl target, String select, SqlText text) throws QueryException {
         try (Connection connection = target.connect()) {
             boolean isInTransaction = restrict(connection);
             try {
@@ -45,13 +48,7 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
     }
 
     /** Returns whether a transaction has begun. */
-    private boolean restrict(Connection connection) throws SQLException {
-        try {
-            // Ends the wait for a server that ignores the cancellation.
-            connection.setNetworkTimeout(Runnable::run, (int) (2000 * limits.timeoutSeconds() + 5000));
-        } catch (SQLFeatureNotSupportedException e) {
-            // Embedded databases have no network.
-        }
+    private static boolean restrict(Connection connection) throws SQLException {
         try {
             connection.setReadOnly(true);
         } catch (SQLException e) {
@@ -73,6 +70,14 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
     @Override
     public String schemas() {
         JdbcUrl target = new JdbcUrl(url);
+        try {
+            return new Deadline(target.toString(), limits).await(() -> schemas(target));
+        } catch (QueryException e) {
+            throw RunException.input("Cannot read the tables of %s: %s", target, target.redact(e.getMessage()));
+        }
+    }
+
+    private String schemas(JdbcUrl target) throws QueryException {
         try (Connection connection = target.connect()) {
             List<String> lines = new ArrayList<>();
             for (String table : tables) {
@@ -80,9 +85,7 @@ public record JdbcDatabase(String url, List<String> tables, SqlLimits limits) im
             }
             return String.join("\n", lines);
         } catch (SQLException e) {
-            throw RunException.input(
-                    "Cannot read the tables of %s: %s",
-                    target, target.redact(QueryException.of(e).getMessage()));
+            throw QueryException.of(e);
         }
     }
 

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 final class Quoting {
     private Quoting() {}
 
-    /** Returns a name, in quotes unless it is a plain word. */
+    /** Returns a name, in quotes unless it is a plain word or the database has no quotes. */
     static String shown(String name, String quote) {
-        return name.matches("[A-Za-z_]\\w*") ? name : quoted(name, quote);
+        return name.matches("[A-Za-z_]\\w*") || quote.isBlank() ? name : quoted(name, quote);
     }
 
     /** Returns a qualified name for DuckDB, with every part in quotes. */

@@ -1,0 +1,57 @@
+package org.waggle.sql.database;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+
+/**
+ * Bounds the wait for a database that neither answers nor honours a cancellation. That is a fault, not a wrong query.
+ *
+ * @param database its name in messages
+ */
+record Deadline(String database, SqlLimits limits) {
+    /** Work with a database. */
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws QueryException;
+    }
+
+    /** Returns the time for connecting, querying and cancelling together. */
+    Duration duration() {
+        return Duration.ofMillis((long) (3000 * limits.timeoutSeconds())).plusSeconds(10);
+    }
+
+    /** Runs work on another thread, which is abandoned if it is late. */
+    <T> T await(Work<T> work) throws QueryException {
+        FutureTask<T> task = new FutureTask<>(work::run);
+        Thread thread = new Thread(task, "waggle-sql");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return task.get(duration().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw RunException.input(
+                    "Cannot query %s: no response for %d s (3 × limits.timeout-seconds + 10)",
+                    database, duration().toSeconds());
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof QueryException invalid) {
+                throw invalid;
+            }
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
+        }
+    }
+
+    RunException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RunException(FailureKind.INTERNAL, "Cannot query %s: interrupted".formatted(database), cause);
+    }
+}
