@@ -269,6 +269,14 @@ def move(cache: List[Tensor], rows: Tensor, used: int) -> None:
         copy_slots(entry, entry, rows, used)
 
 
+def slots_from(cache: List[Tensor], first: int) -> List[Tensor]:
+    """Views of the cache without its first slots."""
+    rest: List[Tensor] = []
+    for entry in cache:
+        rest.append(entry[first:] if entry.dim() == 2 else entry[:, first:])
+    return rest
+
+
 def grow(entry: Tensor, tokens: int) -> Tensor:
     """An entry of the cache with room for more tokens."""
     if entry.dim() == 2:

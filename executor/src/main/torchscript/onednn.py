@@ -10,7 +10,7 @@ from torch import Tensor
 
 
 def reordered(w: Tensor) -> Tensor:
-    """The order doesn't depend on the number of rows given (1), nor do the bits of a product's row on how many there are."""
+    """The order doesn't depend on the number of rows given (1). Padding.java has the row counts that round alike."""
     return torch.ops.mkldnn._reorder_linear_weight(w.detach(), 1)
 
 

@@ -34,8 +34,8 @@ public interface DecodingSession extends AutoCloseable {
     String text(int[] tokens);
 
     /**
-     * Makes each slot's bits independent of the other slots' lengths from now on, on a CPU. Otherwise attention pads a
-     * batch to its longest sequence, which is faster, but can round a sequence of more than 128 tokens differently.
+     * Makes each slot's bits independent of the other slots from now on, on a CPU. Otherwise batches are as large as
+     * possible, which is faster, but their size and their longest sequence can change the rounding.
      */
     default void isolate() {}
 
@@ -47,8 +47,7 @@ public interface DecodingSession extends AutoCloseable {
 
     /**
      * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only they and a slot's
-     * last drawn token are computed; the cache before them is kept. The count of {@code min-tokens} restarts. What a
-     * slot draws next does not depend on the other slots of the call.
+     * last drawn token are computed; the cache before them is kept. The count of {@code min-tokens} restarts.
      *
      * @param slots distinct slots
      * @param tokens for each slot; may be empty, and must leave room for one more token

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One forward pass of an append (spans.py), over at most {@link ComputedPrompts#CHUNK_TOKENS} packed tokens. Where a
- * slot's tokens are cut into spans depends on that slot alone, so its bits do not depend on what shares the pass.
+ * One forward pass of an append (spans.py), over packed tokens. Where a slot's tokens are cut into spans depends on
+ * that slot alone.
  */
 final class AppendPass {
     /** Most tokens of a span. It bounds attention's masks and scores, and is a whole number of delta.py's chunks. */
@@ -32,13 +32,17 @@ final class AppendPass {
 
     private AppendPass() {}
 
-    /** Returns the passes that feed spans of any length. They must run in order. */
-    static List<AppendPass> of(List<Span> spans) {
+    /**
+     * Returns the passes that feed spans of any length. They must run in order.
+     *
+     * @param limit most tokens of a pass; a span that exceeds it has a pass of its own
+     */
+    static List<AppendPass> of(List<Span> spans, int limit) {
         List<AppendPass> passes = new ArrayList<>();
         for (Span span : spans) {
             for (int from = 0; from < span.tokens().length; from += SPAN_TOKENS) {
                 Span piece = span.piece(from);
-                if (passes.isEmpty() || !passes.get(passes.size() - 1).hasRoomFor(piece)) {
+                if (passes.isEmpty() || passes.get(passes.size() - 1).tokens + piece.tokens().length > limit) {
                     passes.add(new AppendPass());
                 }
                 passes.get(passes.size() - 1).add(piece);
@@ -77,10 +81,6 @@ final class AppendPass {
                             Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded),
                             Tensors.longs(scope, table, spans.size(), 4));
         }
-    }
-
-    private boolean hasRoomFor(Span span) {
-        return tokens + span.tokens().length <= ComputedPrompts.CHUNK_TOKENS;
     }
 
     private void add(Span span) {

@@ -1,9 +1,7 @@
 package org.waggle.executor.engine;
 
-import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
-import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,13 +14,10 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /**
  * Decoding with a preallocated cache of keys and values, one place for each token of each slot.
  *
- * <p>What a slot draws depends on its tokens, its uniform draws and the weights, never on the other slots: rows and
- * lengths are padded ({@link Padding}) and each slot has its own positions. Beyond 128 tokens that needs
- * {@link #isolate}. Of one thread at a time.
+ * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so what a slot draws depends on
+ * the other slots at most in its last bits, and after {@link #isolate} not at all. Of one thread at a time.
  */
 final class CachedDecoding implements DecodingSession {
-    private static final float LARGEST_UNIFORM = 1 - 0x1p-22f;
-
     private final TorchPolicy policy;
     private final IValue weights;
     private final Tokenizer tokenizer;
@@ -128,7 +123,8 @@ final class CachedDecoding implements DecodingSession {
             table.extend(slots[i], tokens[i].length);
         }
         cache.reserve(table.longest());
-        AppendPass.of(spans).forEach(pass -> pass.run(policy, weights, cache));
+        AppendPass.of(spans, isIsolated ? Padding.FEW_ROWS : ComputedPrompts.CHUNK_TOKENS)
+                .forEach(pass -> pass.run(policy, weights, cache));
     }
 
     private AppendPass.Span withPending(int slot, int[] tokens) {
@@ -170,18 +166,23 @@ final class CachedDecoding implements DecodingSession {
 
     @Override
     public Draw step(int[] slots, float[] uniforms, SamplingSettings settings) {
+        Draw draw = new Draw(
+                new int[slots.length], new float[slots.length], new float[slots.length], new float[slots.length]);
         if (slots.length == 0) {
-            return new Draw(new int[0], new float[0], new float[0], new float[0]);
+            return draw;
         }
         int rows = gather(slots);
-        try (PtNDManager scope = policy.scope()) {
-            PtNDArray feed = DecodingStep.feed(scope, rows);
-            int used = write(slots, uniforms, Tensors.floats(feed), rows);
-            boolean early = forbidEnds(slots, settings.minTokens(), Tensors.floats(feed), rows);
-            cache.reserve(table.longest() + 1);
-            PtNDArray out = step.run(new DecodingStep.Order(feed, used, runs(slots, rows), early, settings), scope);
-            return draw(slots, Tensors.floats(out), rows);
+        cache.reserve(table.longest() + 1);
+        int atOnce = isIsolated ? Padding.FEW_ROWS : rows;
+        for (int first = 0; first < rows; first += atOnce) {
+            StepRows part = new StepRows(table, first, Math.min(atOnce, rows - first), slots);
+            if (!part.isIdle()) {
+                try (PtNDManager scope = policy.scope()) {
+                    part.read(Tensors.floats(step.run(part.order(scope, uniforms, settings, isIsolated), scope)), draw);
+                }
+            }
         }
+        return draw;
     }
 
     @Override
@@ -189,67 +190,6 @@ final class CachedDecoding implements DecodingSession {
         step.close();
         cache.close();
         policy.decodingWeights().release();
-    }
-
-    private int[] runs(int[] slots, int rows) {
-        if (!isIsolated) {
-            return new int[0];
-        }
-        int[] lengths = new int[rows];
-        for (int slot : slots) {
-            lengths[table.row(slot)] = table.pending(slot) == SlotTable.NOTHING_TO_FEED ? 0 : table.length(slot);
-        }
-        return KeyRuns.of(lengths);
-    }
-
-    /** Marks the rows whose completions are too short to end; returns whether there is one. */
-    private boolean forbidEnds(int[] slots, int minTokens, FloatBuffer feed, int rows) {
-        boolean any = false;
-        for (int slot : slots) {
-            if (table.drawn(slot) < minTokens) {
-                feed.put(3 * rows + table.row(slot), 1);
-                any = true;
-            }
-        }
-        return any;
-    }
-
-    /** Writes all but these marks; returns the cache length in use, 0 if there is nothing to feed. */
-    private int write(int[] slots, float[] uniforms, FloatBuffer feed, int rows) {
-        for (int row = 0; row < rows; row++) {
-            feed.put(row, 0);
-            feed.put(rows + row, table.length(table.slot(row)));
-            feed.put(2 * rows + row, 1);
-            feed.put(3 * rows + row, 0);
-            feed.put(4 * rows + row, 0);
-        }
-        int used = 0;
-        for (int i = 0; i < slots.length; i++) {
-            int row = table.row(slots[i]);
-            feed.put(4 * rows + row, Math.min(uniforms[i], LARGEST_UNIFORM));
-            if (table.pending(slots[i]) != SlotTable.NOTHING_TO_FEED) {
-                int length = table.length(slots[i]);
-                feed.put(row, table.pending(slots[i]));
-                feed.put(rows + row, length - 1);
-                feed.put(2 * rows + row, 0);
-                used = Math.max(used, length);
-            }
-        }
-        return used;
-    }
-
-    private Draw draw(int[] slots, FloatBuffer out, int rows) {
-        Draw draw = new Draw(
-                new int[slots.length], new float[slots.length], new float[slots.length], new float[slots.length]);
-        for (int i = 0; i < slots.length; i++) {
-            int row = table.row(slots[i]);
-            draw.tokens()[i] = (int) out.get(row);
-            draw.logpSampled()[i] = out.get(rows + row);
-            draw.logpPolicy()[i] = out.get(2 * rows + row);
-            draw.entropy()[i] = out.get(3 * rows + row);
-            table.append(slots[i], draw.tokens()[i]);
-        }
-        return draw;
     }
 
     /** Rows that are computed for those in use: on a GPU a power of two, so that few recordings serve a session. */

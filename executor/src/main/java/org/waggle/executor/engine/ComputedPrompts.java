@@ -8,8 +8,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.spi.DecodingSession;
 
@@ -30,28 +28,27 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     private boolean keepsParts;
 
     /**
-     * Prompts of one forward pass.
+     * The prompts of one forward pass, from an index to before another.
      *
-     * @param rows their indices
-     * @param length what they are padded to
+     * @param rows what their number is padded to
+     * @param length what each is padded to
      */
-    private record Part(List<Integer> rows, int length) {}
+    private record Part(int from, int to, int rows, int length) {}
 
-    /** @param isolated whether a prompt is padded only as far as keeps its bits, or to the longest of all */
+    /** @param isolated whether each prompt has a forward pass of its own, whose shapes depend on no other */
     ComputedPrompts(TorchPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;
         this.weights = weights;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
-        IntStream.range(0, prompts.size())
-                .boxed()
-                .collect(Collectors.groupingBy(
-                        row -> isolated ? Padding.attentionClass(Padding.prompt(length(row))) : 0,
-                        TreeMap::new,
-                        Collectors.toList()))
-                .values()
-                .forEach(this::cutIntoParts);
+        int longest = prompts.stream().mapToInt(prompt -> prompt.length).max().orElse(1);
+        int size = isolated ? 1 : rowsPerPart(Padding.prompt(longest));
+        for (int from = 0; from < prompts.size(); from += size) {
+            int count = Math.min(size, prompts.size() - from);
+            int length = Padding.prompt(isolated ? length(from) : longest);
+            parts.add(new Part(from, from + count, isolated ? 1 : Padding.prompts(count, length), length));
+        }
     }
 
     static int rowsPerPart(int paddedLength) {
@@ -72,12 +69,10 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     void seat(SlotCache cache, int[] rows, int[] to) {
         for (Part part : parts) {
             int[] here = IntStream.range(0, rows.length)
-                    .filter(i -> part.rows().contains(rows[i]))
+                    .filter(i -> rows[i] >= part.from() && rows[i] < part.to())
                     .toArray();
             if (here.length > 0) {
-                int[] from = Arrays.stream(here)
-                        .map(i -> part.rows().indexOf(rows[i]))
-                        .toArray();
+                int[] from = Arrays.stream(here).map(i -> rows[i] - part.from()).toArray();
                 int[] into = Arrays.stream(here).map(i -> to[i]).toArray();
                 int longest =
                         Arrays.stream(here).map(i -> length(rows[i])).max().orElseThrow();
@@ -99,14 +94,6 @@ final class ComputedPrompts implements DecodingSession.Prefix {
         manager.close();
     }
 
-    private void cutIntoParts(List<Integer> rows) {
-        int length = Padding.prompt(rows.stream().mapToInt(this::length).max().orElseThrow());
-        int size = rowsPerPart(length);
-        for (int from = 0; from < rows.size(); from += size) {
-            parts.add(new Part(rows.subList(from, Math.min(rows.size(), from + size)), length));
-        }
-    }
-
     private List<PtNDArray> entries(Part part) {
         if (!keepsParts) {
             computed.values().forEach(entries -> entries.forEach(PtNDArray::close));
@@ -116,13 +103,13 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     }
 
     private List<PtNDArray> compute(Part part) {
-        // Needs no padding rows: a padded prompt alone has enough rows for every matrix product.
-        int rows = part.rows().size();
+        int rows = part.rows();
         int length = part.length();
         int[] ids = new int[rows * length];
         int[] counts = new int[rows];
-        for (int row = 0; row < rows; row++) {
-            int[] prompt = prompts.get(part.rows().get(row));
+        Arrays.fill(counts, 1);
+        for (int row = 0; row < part.to() - part.from(); row++) {
+            int[] prompt = prompts.get(part.from() + row);
             System.arraycopy(prompt, 0, ids, row * length, prompt.length);
             counts[row] = prompt.length;
         }

@@ -42,7 +42,7 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed
      * @param runs [2, n]; see {@link KeyRuns}
      */
-    TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs);
+    TorchArguments stepArguments(IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs);
 
     /**
      * Runs a step, and returns the number of its CUDA graph or {@link #NO_GRAPH}.

@@ -5,6 +5,7 @@ import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.waggle.common.data.SamplingSettings;
 
@@ -30,11 +31,12 @@ final class DecodingStep implements AutoCloseable {
      * What a step is to do.
      *
      * @param feed [5, rows]: token, position, what to keep, what is too short, uniform draw
+     * @param firstRow the row of the cache that the feed starts at
      * @param used places of the cache in use; 0 if there is nothing to feed
      * @param runs see {@link KeyRuns}; empty if all rows read that many
      * @param early whether a completion is too short to end
      */
-    record Order(PtNDArray feed, int used, int[] runs, boolean early, SamplingSettings settings) {
+    record Order(PtNDArray feed, int firstRow, int used, int[] runs, boolean early, SamplingSettings settings) {
         private int rows() {
             return (int) feed.getShape().get(1);
         }
@@ -68,7 +70,8 @@ final class DecodingStep implements AutoCloseable {
             call(order, out, none, scope);
             return out;
         }
-        Order whole = new Order(order.feed(), cache.capacity(), order.runs(), order.early(), order.settings());
+        Order whole = new Order(
+                order.feed(), order.firstRow(), cache.capacity(), order.runs(), order.early(), order.settings());
         Kind kind = new Kind(rows, order.early(), order.settings());
         Recording recording = recordings.get(kind);
         if (recording != null && recording.number() != DecodingPath.NO_GRAPH) {
@@ -91,7 +94,8 @@ final class DecodingStep implements AutoCloseable {
         DecodingPath path = policy.decoding();
         int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
         PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
-        try (TorchArguments arguments = path.stepArguments(weights, cache, used, runs)) {
+        List<PtNDArray> entries = cache.entriesFrom(order.firstRow(), scope);
+        try (TorchArguments arguments = path.stepArguments(weights, entries, cache.form(), used, runs)) {
             arguments.tensor(order.early() ? ends : none);
             TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
             return path.step(arguments.tensor(order.feed()).tensor(out), places);

@@ -55,10 +55,9 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs) {
-        return model(new TorchArguments().list(cache.entries()), weights)
-                .integer(used)
-                .tensor(runs);
+    public TorchArguments stepArguments(
+            IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
+        return model(new TorchArguments().list(cache), weights).integer(used).tensor(runs);
     }
 
     @Override

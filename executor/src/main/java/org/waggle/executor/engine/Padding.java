@@ -6,9 +6,14 @@ import java.util.Arrays;
  * Sizes that batches are padded to, so that the last bits of a sequence do not depend on what else is in the batch.
  * Found by trying (and watched by a test): products of fewer than four rows are rounded differently; so is attention
  * over a whole prompt whose length is no multiple of 16, and attention over a cache whose length is no multiple of 32.
- * Padding beyond 128 tokens can still change attention's rounding: see {@link #attentionClass}.
+ *
+ * <p>Two limits remain, which only an isolated session avoids: see {@link #FEW_ROWS} and {@link #attentionClass}.
  */
 final class Padding {
+    /** oneDNN rounds a wide product in one way up to this many rows, and in others from {@link #MANY_ROWS} on. */
+    static final int FEW_ROWS = 64;
+
+    private static final int MANY_ROWS = 128;
     private static final int ROWS = 4;
     private static final int PROMPT = 16;
     private static final int CACHE = 32;
@@ -23,6 +28,11 @@ final class Padding {
 
     static int prompt(int length) {
         return roundUp(length, PROMPT);
+    }
+
+    /** Returns the rows of a prefill: {@link #rows}, unless fewer prompts already have many tokens. */
+    static int prompts(int count, int paddedLength) {
+        return Math.max(count, Math.min(rows(count), roundUp(MANY_ROWS, paddedLength) / paddedLength));
     }
 
     static int cache(int length) {

@@ -32,6 +32,16 @@ final class SlotCache implements AutoCloseable {
         return entries;
     }
 
+    /** Returns the entries from a row on, as views that belong to the owner unless it is row 0. */
+    List<PtNDArray> entriesFrom(int row, PtNDManager owner) {
+        if (row == 0) {
+            return entries;
+        }
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.decoded("slots_from", arguments.list(entries).integer(row), owner);
+        }
+    }
+
     DecodingForm form() {
         return form;
     }

@@ -47,11 +47,11 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public TorchArguments stepArguments(IValue weights, SlotCache cache, int used, PtNDArray runs) {
+    public TorchArguments stepArguments(
+            IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
         TorchArguments arguments = new TorchArguments();
-        cache.entries().forEach(arguments::tensor);
-        boolean flash =
-                cache.form() == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
+        cache.forEach(arguments::tensor);
+        boolean flash = form == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
         return model(arguments, weights)
                 .flag(used > 0)
                 .integer(used)

@@ -93,6 +93,23 @@ class AppendTest {
         }
     }
 
+    /** The last slot is in the third call of a step; oneDNN rounds wide products of many rows differently. */
+    @ParameterizedTest
+    @MethodSource("wide")
+    void aWideModelHasTheSameBitsAloneAndInManySlots(ModelShape shape) {
+        try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
+            assertThat(lastOfManySlots(policy, 130)).isEqualTo(lastOfManySlots(policy, 1));
+        }
+    }
+
+    static List<Named<ModelShape>> wide() {
+        return List.of(
+                Named.of("tuned", DecodingTest.WIDE),
+                Named.of(
+                        "qwen3.5",
+                        Networks.qwen35("'hidden_size': 576, 'intermediate_size': 96, 'num_hidden_layers': 2,")));
+    }
+
     @Test
     void shortAndIdleRowsShareARun() {
         assertThat(KeyRuns.of(new int[] {0, 5, 128, 0})).isEmpty();
@@ -120,7 +137,7 @@ class AppendTest {
         // 15 spans of 100 tokens fit with the first 512 of the 5,000; the other 4,488 take three passes.
         List<AppendPass.Span> spans = new ArrayList<>(Collections.nCopies(15, new AppendPass.Span(0, 1, new int[100])));
         spans.add(new AppendPass.Span(1, 1, new int[5000]));
-        assertThat(AppendPass.of(spans)).hasSize(4);
+        assertThat(AppendPass.of(spans, ComputedPrompts.CHUNK_TOKENS)).hasSize(4);
     }
 
     @Test
@@ -180,6 +197,25 @@ class AppendTest {
             session.seat(prefix, new int[slots], IntStream.range(0, slots).toArray());
         }
         return session;
+    }
+
+    private static List<Float> lastOfManySlots(Policy policy, int count) {
+        int[] slots = IntStream.range(0, count).toArray();
+        List<Float> entropies = new ArrayList<>();
+        try (DecodingSession session = policy.session(new DecodingSpec(TOKENIZER, count, 20))) {
+            session.isolate();
+            try (DecodingSession.Prefix prefix =
+                    session.prefill(Collections.nCopies(Math.min(count, 30), new int[] {3, 1, 4}))) {
+                session.seat(prefix, Arrays.stream(slots).map(slot -> slot % 30).toArray(), slots);
+            }
+            for (int turn = 0; turn < 2; turn++) {
+                entropies.add(entropies(session)[count - 1]);
+                entropies.add(entropies(session)[count - 1]);
+                session.append(
+                        slots, Collections.nCopies(count, new int[] {5, 9}).toArray(int[][]::new));
+            }
+        }
+        return entropies;
     }
 
     private static float[] entropies(DecodingSession session) {
