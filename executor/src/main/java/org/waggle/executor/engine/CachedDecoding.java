@@ -27,6 +27,7 @@ final class CachedDecoding implements DecodingSession {
     private final SlotCache cache;
     private final DecodingStep step;
     private final SlotTable table;
+    private final int fewRows;
     private boolean isIsolated;
 
     private CachedDecoding(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
@@ -37,6 +38,7 @@ final class CachedDecoding implements DecodingSession {
         this.form = form;
         this.slots = slots;
         this.maxLength = maxLength;
+        this.fewRows = Padding.fewRows(policy.shape().layout());
         this.table = new SlotTable(rows);
         // One place more than the longest sequence: a slot that is full but not stepped is fed into it.
         this.cache = new SlotCache(policy, form, rows, maxLength + 1);
@@ -123,7 +125,7 @@ final class CachedDecoding implements DecodingSession {
             table.extend(slots[i], tokens[i].length);
         }
         cache.reserve(table.longest());
-        AppendPass.of(spans, isIsolated ? Padding.FEW_ROWS : ComputedPrompts.CHUNK_TOKENS)
+        AppendPass.of(spans, isIsolated ? fewRows : ComputedPrompts.CHUNK_TOKENS)
                 .forEach(pass -> pass.run(policy, weights, cache));
     }
 
@@ -173,7 +175,7 @@ final class CachedDecoding implements DecodingSession {
         }
         int rows = gather(slots);
         cache.reserve(table.longest() + 1);
-        int atOnce = isIsolated ? Padding.FEW_ROWS : rows;
+        int atOnce = isIsolated ? fewRows : rows;
         for (int first = 0; first < rows; first += atOnce) {
             StepRows part = new StepRows(table, first, Math.min(atOnce, rows - first), slots);
             if (!part.isIdle()) {

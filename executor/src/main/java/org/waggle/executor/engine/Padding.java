@@ -7,12 +7,9 @@ import java.util.Arrays;
  * Found by trying (and watched by a test): products of fewer than four rows are rounded differently; so is attention
  * over a whole prompt whose length is no multiple of 16, and attention over a cache whose length is no multiple of 32.
  *
- * <p>Two limits remain, which only an isolated session avoids: see {@link #FEW_ROWS} and {@link #attentionClass}.
+ * <p>Two limits remain, which only an isolated session avoids: see {@link #fewRows} and {@link #attentionClass}.
  */
 final class Padding {
-    /** oneDNN rounds a wide product in one way up to this many rows, and in others from {@link #MANY_ROWS} on. */
-    static final int FEW_ROWS = 64;
-
     private static final int MANY_ROWS = 128;
     private static final int ROWS = 4;
     private static final int PROMPT = 16;
@@ -30,7 +27,7 @@ final class Padding {
         return roundUp(length, PROMPT);
     }
 
-    /** Returns the rows of a prefill: {@link #rows}, unless fewer prompts already have many tokens. */
+    /** Returns the rows of a prefill: {@link #rows}, unless fewer already pass the limit of {@link #fewRows}. */
     static int prompts(int count, int paddedLength) {
         return Math.max(count, Math.min(rows(count), roundUp(MANY_ROWS, paddedLength) / paddedLength));
     }
@@ -45,6 +42,16 @@ final class Padding {
      */
     static int attentionClass(int paddedLength) {
         return Math.max(SHORT, paddedLength);
+    }
+
+    /**
+     * Returns the most rows up to which oneDNN rounds a model's products alike. They are fewer if a matrix has few
+     * outputs and many inputs, as the gates of Qwen3.5 do.
+     */
+    static int fewRows(ParameterLayout layout) {
+        boolean narrow = layout.parameters().stream()
+                .anyMatch(weight -> weight.isLinear() && weight.rows() < 64 && weight.columns() > 512);
+        return narrow ? 16 : 64;
     }
 
     /** [2, n]: the first array, then the second. */

@@ -93,12 +93,13 @@ class AppendTest {
         }
     }
 
-    /** The last slot is in the third call of a step; oneDNN rounds wide products of many rows differently. */
+    /** oneDNN rounds wide products of many rows differently, so a step takes several calls. */
     @ParameterizedTest
     @MethodSource("wide")
     void aWideModelHasTheSameBitsAloneAndInManySlots(ModelShape shape) {
         try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
-            assertThat(lastOfManySlots(policy, 130)).isEqualTo(lastOfManySlots(policy, 1));
+            List<Float> alone = lastOfManySlots(policy, 1);
+            assertThat(lastOfManySlots(policy, 128)).isEqualTo(alone);
         }
     }
 
@@ -107,7 +108,7 @@ class AppendTest {
                 Named.of("tuned", DecodingTest.WIDE),
                 Named.of(
                         "qwen3.5",
-                        Networks.qwen35("'hidden_size': 576, 'intermediate_size': 96, 'num_hidden_layers': 2,")));
+                        Networks.qwen35("'hidden_size': 1024, 'intermediate_size': 64, 'num_hidden_layers': 2,")));
     }
 
     @Test

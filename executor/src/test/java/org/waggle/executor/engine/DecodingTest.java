@@ -24,7 +24,7 @@ class DecodingTest {
     private static final DecoderShape SMALL = new DecoderShape(37, 32, 48, 2, 4, 2, 8, 256, 10000, 1e-5, true);
     private static final DecoderShape WIDE_HEAD = new DecoderShape(37, 32, 48, 2, 2, 1, 24, 256, 10000, 1e-5, false);
     private static final DecoderShape EACH_ITS_OWN = new DecoderShape(37, 64, 96, 2, 4, 4, 16, 256, 10000, 1e-5, true);
-    static final DecoderShape WIDE = new DecoderShape(37, 576, 480, 1, 2, 1, 16, 256, 10000, 1e-5, true);
+    static final DecoderShape WIDE = new DecoderShape(37, 576, 480, 1, 2, 1, 64, 256, 10000, 1e-5, true);
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 0, 1, 0, 40);
     private static final SamplingSettings FILTERED = new SamplingSettings(1.1, 20, 0.9, 0.02, 40);
 
