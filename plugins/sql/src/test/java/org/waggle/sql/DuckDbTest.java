@@ -146,11 +146,21 @@ class DuckDbTest {
     }
 
     @Test
+    void workThatCannotBeCancelledIsRefused() {
+        assertThatThrownBy(() -> database.query("SELECT " + "(".repeat(3000)))
+                .hasMessage("the query has more than 100 nested brackets");
+        assertThatThrownBy(() -> database.query("FROM unnest(range(1000000))"))
+                .hasMessage("the list function range is not allowed");
+    }
+
+    @Test
     void anErrorIsOneLine() {
         assertThatThrownBy(() -> database.query("SELECT iten FROM orders"))
                 .hasMessageMatching("Binder Error: Referenced column \"iten\" not found.*item.*");
         assertThatThrownBy(() -> database.query("SELECT item::INT FROM orders"))
                 .hasMessageMatching("Conversion Error: .*pen.*");
+        assertThatThrownBy(() -> database.query("SELECT TIME '24:00:00'"))
+                .hasMessageStartingWith("column 1 has an unsupported value");
         assertThatThrownBy(() -> database.query("SELECT FROM WHERE")).hasMessageMatching("Parser Error: .*");
     }
 

@@ -14,6 +14,9 @@ import org.waggle.common.failure.RunException;
  * @param database its name in messages
  */
 record Deadline(String database, SqlLimits limits) {
+    /** DuckDB recurses over nested expressions, and an overflow in native code would end the JVM. */
+    private static final long STACK_BYTES = 64 << 20;
+
     /** Work with a database. */
     @FunctionalInterface
     interface Work<T> {
@@ -28,7 +31,7 @@ record Deadline(String database, SqlLimits limits) {
     /** Runs work on another thread, which is abandoned if it is late. */
     <T> T await(Work<T> work) throws QueryException {
         FutureTask<T> task = new FutureTask<>(work::run);
-        Thread thread = new Thread(task, "waggle-sql");
+        Thread thread = new Thread(null, task, "waggle-sql", STACK_BYTES);
         thread.setDaemon(true);
         thread.start();
         try {

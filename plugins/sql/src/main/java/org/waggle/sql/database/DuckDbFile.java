@@ -28,6 +28,8 @@ final class DuckDbFile implements AutoCloseable {
             "threads", "1",
             "autoinstall_known_extensions", "false",
             "autoload_known_extensions", "false",
+            // Otherwise one query that hits a bug in DuckDB would make all later ones fail.
+            "disable_database_invalidation", "true",
             "jdbc_instance_cache", "false");
 
     private static final List<String> RESTRICTIONS = List.of(

@@ -5,11 +5,13 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Runs statements on a connection, within the limits on time and on the result's size. */
 record LimitedQuery(Connection connection, SqlLimits limits) {
@@ -75,7 +77,7 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
             }
             List<Object> row = new ArrayList<>(columns);
             for (int i = 1; i <= columns; i++) {
-                row.add(Values.ofJdbc(cursor.getObject(i)));
+                row.add(cell(cursor, i));
             }
             bytes += Values.size(row);
             if (bytes > (long) MAX_RESULT_MIB << 20) {
@@ -84,6 +86,15 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
             rows.add(row);
         }
         return rows;
+    }
+
+    private static @Nullable Object cell(ResultSet cursor, int column) throws SQLException, QueryException {
+        try {
+            return Values.ofJdbc(cursor.getObject(column));
+        } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
+            // Such as TIME '24:00:00', which Java lacks.
+            throw new QueryException("column %s has an unsupported value: %s".formatted(column, e.getMessage()));
+        }
     }
 
     /** Returns a table's columns and their types, in parentheses. */

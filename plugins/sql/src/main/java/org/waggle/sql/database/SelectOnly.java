@@ -18,9 +18,18 @@ final class SelectOnly {
     private static final Set<String> TABLE_FUNCTIONS =
             Set.of("generate_series", "json_each", "json_tree", "range", "unnest");
 
+    /** In an expression, these build a list of any length outside the memory limit, and cannot be cancelled. */
+    private static final Set<String> LIST_BUILDERS = Set.of("array_resize", "generate_series", "list_resize", "range");
+
+    /** The parser takes quadratic time for unclosed brackets, and cannot be cancelled either. */
+    private static final int MAX_NESTING = 100;
+
     private SelectOnly() {}
 
     static void require(Connection connection, String sql) throws SQLException, QueryException {
+        if (new SqlText(sql).nesting() > MAX_NESTING) {
+            throw new QueryException("the query has more than %s nested brackets".formatted(MAX_NESTING));
+        }
         JsonNode parsed = parse(connection, sql);
         if (parsed.path("error_type").asText().equals("parser")) {
             throw new QueryException(
@@ -44,13 +53,13 @@ final class SelectOnly {
     }
 
     private static void requireKnownFunctions(JsonNode node) throws QueryException {
-        if (node.path("type").asText().equals("TABLE_FUNCTION")) {
-            String name = node.path("function").path("function_name").asText();
-            if (!TABLE_FUNCTIONS.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new QueryException("the table function %s is not allowed".formatted(name));
-            }
+        boolean isTable = node.path("type").asText().equals("TABLE_FUNCTION");
+        JsonNode call = isTable ? node.path("function") : node;
+        String name = call.path("function_name").asText().toLowerCase(Locale.ROOT);
+        if (isTable ? !TABLE_FUNCTIONS.contains(name) : LIST_BUILDERS.contains(name)) {
+            throw new QueryException("the %s function %s is not allowed".formatted(isTable ? "table" : "list", name));
         }
-        for (JsonNode child : node) {
+        for (JsonNode child : call) {
             requireKnownFunctions(child);
         }
     }

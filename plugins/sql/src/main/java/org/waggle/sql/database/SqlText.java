@@ -34,6 +34,18 @@ public final class SqlText {
         return String.join(" ", tokens);
     }
 
+    /** Returns the greatest number of open brackets. */
+    int nesting() {
+        int depth = 0;
+        int deepest = 0;
+        for (String token : tokens) {
+            depth += "([{".contains(token) ? 1 : 0;
+            depth -= ")]}".contains(token) ? 1 : 0;
+            deepest = Math.max(deepest, depth);
+        }
+        return deepest;
+    }
+
     /** Returns whether it has an ORDER BY outside of its subqueries, windows and aggregates. */
     boolean isOrdered() {
         int depth = 0;

@@ -58,7 +58,7 @@ final class Values {
     /** Converts a value of a JDK type. */
     static @Nullable Object of(@Nullable Object value) {
         if (value instanceof Double || value instanceof Float) {
-            double number = ((Number) value).doubleValue();
+            double number = value instanceof Double wide ? wide : Double.parseDouble(value.toString());
             return Double.isFinite(number) ? (Object) number : value.toString();
         }
         if (value instanceof Number number) {
