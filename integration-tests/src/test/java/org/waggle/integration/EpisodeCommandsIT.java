@@ -79,7 +79,7 @@ class EpisodeCommandsIT {
                 "--action=late");
 
         assertThat(succeeded(played).out()).isEqualToNormalizingNewlines("""
-            schema: {"name":"add","description":"a + b","parameters":{"properties":{"a":{},"b":{}}}}
+            schema add: {"name":"add","description":"a + b","parameters":{"properties":{"a":{},"b":{}}}}
             user: 2+3?\s
             call: add {"a":2,"b":3}
             tool add: 5

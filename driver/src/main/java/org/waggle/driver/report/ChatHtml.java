@@ -30,12 +30,16 @@ record ChatHtml(List<Trajectory> episodes) {
     }
 
     private static String html(List<TranscriptLine> lines) {
-        return lines.stream()
-                .map(line -> "<li class=\"%s\"><b>%s</b> %s</li>"
-                        .formatted(
-                                line.kind().name().toLowerCase(Locale.ROOT),
-                                Markup.escape(line.label()),
-                                Markup.escape(line.text())))
-                .collect(Collectors.joining("", "<ol class=\"chat\">", "</ol>"));
+        return lines.stream().map(ChatHtml::item).collect(Collectors.joining("", "<ol class=\"chat\">", "</ol>"));
+    }
+
+    /** A schema is collapsed, because it would push the question out of view. */
+    private static String item(TranscriptLine line) {
+        String label = "<b>" + Markup.escape(line.label()) + "</b>";
+        String text = Markup.escape(line.text());
+        String content = line.kind() == TranscriptLine.Kind.SCHEMA
+                ? "<details><summary>%s</summary>%s</details>".formatted(label, text)
+                : label + " " + text;
+        return "<li class=\"%s\">%s</li>".formatted(line.kind().name().toLowerCase(Locale.ROOT), content);
     }
 }

@@ -196,17 +196,9 @@ final class Plots {
         return labels;
     }
 
-    /** Without the lines of tools where none was called. */
-    private Map<String, String> episodes() {
-        return isEverPositive("episodes/tool_calls")
-                ? ordered(
-                        "episodes/turns",
-                        "turns",
-                        "episodes/tool_calls",
-                        "tool calls",
-                        "episodes/tool_errors",
-                        "tool errors")
-                : Map.of("episodes/turns", "turns");
+    private static Map<String, String> episodes() {
+        return ordered(
+                "episodes/turns", "turns", "episodes/tool_calls", "tool calls", "episodes/tool_errors", "tool errors");
     }
 
     /** By their reason. */

@@ -25,6 +25,7 @@ record SetupSection(SortedMap<String, String> keys) {
                         components(SCOPE + "task")
                                 .filter(path -> !type(path).equals("recipe"))
                                 .map(this::data))
+                + row("Environment", Stream.of(type("environment")).filter(type -> !type.equals("none")))
                 + row("Rewards", components(SCOPE + "rewards\\.[^.]+").map(this::reward))
                 + row("Checkpoint", Stream.of(checkpoint))
                 + "</dl>\n";

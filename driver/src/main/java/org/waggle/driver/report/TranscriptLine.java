@@ -44,7 +44,10 @@ public record TranscriptLine(Kind kind, String label, String text) {
         return Stream.concat(
                         Json.elements(chat.path(Chats.TOOLS))
                                 .map(tool -> tool.has("function") ? tool.get("function") : tool)
-                                .map(tool -> new TranscriptLine(Kind.SCHEMA, "schema", tool.toString())),
+                                .map(tool -> new TranscriptLine(
+                                        Kind.SCHEMA,
+                                        "schema " + tool.path("name").asText(),
+                                        tool.toString())),
                         Json.elements(chat.path(Chats.MESSAGES))
                                 .map(message -> new TranscriptLine(
                                         Kind.INPUT, message.path(Chats.ROLE).asText(), PromptText.content(message))))

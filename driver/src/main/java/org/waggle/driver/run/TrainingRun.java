@@ -383,11 +383,16 @@ public final class TrainingRun {
                                 .toList(),
                         effort,
                         session.models().get(0).spec().shape().hasLmHead()
-                                ? Shell.line(
-                                        session.models().get(0).spec().prompts() instanceof PromptRecipe.Chat
-                                                ? Stream.of("--chat", example)
-                                                : Stream.of(example))
+                                ? Shell.line(generateArguments(
+                                        session.models().get(0).spec(), example))
                                 : "")
                 .text();
+    }
+
+    private Stream<String> generateArguments(ModelSpec model, String prompt) {
+        if (recipe.hasEnvironment()) {
+            return Stream.of("--environment", Storage.shown(folder.root()), "--chat", prompt);
+        }
+        return model.prompts() instanceof PromptRecipe.Chat ? Stream.of("--chat", prompt) : Stream.of(prompt);
     }
 }
