@@ -18,7 +18,7 @@ arms:
       - &phases "phases=[
           {type: sft, name: warm-up, steps: 30, batch-size: 16, evaluate-every: 0,
             optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}},
-          {type: g-ra, name: rl, steps: 16, problems: 8, evaluate-every: 0, sampler: {settings: {max-tokens: 64}},
+          {type: g-ra, name: rl, steps: 12, problems: 6, evaluate-every: 0, sampler: {settings: {max-tokens: 64}},
             composer: {composer: {type: weighted-sum, weights: {outcome: 1, look: 0.2}}},
             optimizer: {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
   - name: summed

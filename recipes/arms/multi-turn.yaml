@@ -14,7 +14,7 @@ arms:
       - &start "models.policy=maze-start/checkpoints/step-000300/policy"
       - &score "environment={type: maze, rewards: [success, score]}"
       - &success "rewards={success: {type: environment, name: success}}"
-      - &ppo "phases=[{type: multi-turn, name: rl, steps: 12, problems: 64, evaluate-every: 0,
+      - &ppo "phases=[{type: multi-turn, name: rl, steps: 8, problems: 64, evaluate-every: 0,
           sampler: {settings: {max-tokens: 64}}, objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},
           optimizer: {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
   - name: ppo-dense
@@ -26,7 +26,7 @@ arms:
       - *start
       - *score
       - *success
-      - &rloo "phases=[{type: rloo, name: rl, steps: 12, problems: 8, allocator: 8, evaluate-every: 0,
+      - &rloo "phases=[{type: rloo, name: rl, steps: 8, problems: 8, allocator: 8, evaluate-every: 0,
           sampler: {settings: {max-tokens: 64, temperature: 0.7}}, objective: {kl-coefficient: 0},
           optimizer: {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
   - name: rloo-dense

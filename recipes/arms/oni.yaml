@@ -11,13 +11,13 @@ arms:
   - name: classification
     recipe: ../maze.yaml
     set:
-      - &task "task={type: maze, goals: '03,30', held-out-share: 0.3}"
+      - &task "task={type: maze, goals: '11,32', held-out-share: 0.3}"
       - &maze "environment={type: maze, teacher-noise: 1}"
       - &phases "phases=[
           {type: sft, name: warm-up, steps: 20, batch-size: 8, evaluate-every: 0,
             optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}},
-          {type: oni, name: rl, steps: 16, problems: 6, sampler: {settings: {max-tokens: 64}},
-            rewards: {extrinsic: environment, intrinsic: {type: oni, annotator: {type: regex, pattern: '!'}}},
+          {type: oni, name: rl, steps: 12, problems: 6, sampler: {settings: {max-tokens: 64}},
+            rewards: {extrinsic: environment, intrinsic: {type: oni, annotator: {type: regex, pattern: '!'}, learning-rate: 1e-2}},
             objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},
             optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"
   - name: retrieval

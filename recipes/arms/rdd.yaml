@@ -17,7 +17,7 @@ arms:
       - &phases "phases=[
           {type: sft, name: warm-up, steps: 20, batch-size: 8, evaluate-every: 0,
             optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}},
-          {type: rdd, name: rl, steps: 12, problems: 6, sampler: {settings: {max-tokens: 64}},
+          {type: rdd, name: rl, steps: 10, problems: 4, sampler: {settings: {max-tokens: 64}},
             rewards: {extrinsic: {type: environment, name: success}, intrinsic: rdd},
             objective: {policy: {kl-coefficient: 0}, value-learning-rate: 1e-2},
             optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: constant, warm-up: 0}}}]"

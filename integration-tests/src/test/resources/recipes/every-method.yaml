@@ -48,3 +48,21 @@ spark-coevo:
 unified-reward-think:
   before: [{type: sample, task: {type: judgements, task: LABELLED, judge: *judge}, rewards: *right}]
   keys: {rewards: *right}
+
+multi-turn: &episodes
+  recipe: {environment: counter}
+rdd: *episodes
+oni:
+  <<: *episodes
+  # The second step calls the annotator.
+  keys:
+    steps: 2
+    rewards: {extrinsic: environment, intrinsic: {type: oni, annotator: {sampling: {max-tokens: 4}}}}
+g-ra:
+  recipe: {environment: counter, rewards: {outcome: alternating, brevity: environment}}
+eef-explore:
+  <<: *episodes
+  after: [{type: eef}]
+eef:
+  <<: *episodes
+  before: [{type: eef-explore}]

@@ -21,6 +21,7 @@ import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.spark.Message;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.PolicyCache;
 
 /**
  * Binds the {@link LearnedReward}s of one step to their broadcast states, and folds the step's groups into their next
@@ -66,6 +67,7 @@ public final class LearnStage {
 
     /** Returns the states after the step, given the Arrow batches of the scored groups that the nodes sampled. */
     public SortedMap<String, byte[]> run(JavaRDD<ArrowBatch> scored) {
+        String run = context.run();
         SortedMap<String, byte[]> next = new TreeMap<>();
         for (Bound learner : learners) {
             context.describe(step.stage("learn rewards"));
@@ -73,7 +75,11 @@ public final class LearnStage {
             StepContext when = new StepContext(step.inPhase(), step.phase().steps(), seed);
             SortedMap<GroupId, byte[]> observations = new TreeMap<>();
             Placement.on(context.spark().getConf(), context.recipe())
-                    .scoring(scored.map(batch -> new Message<>(learner.observe(batch, when))))
+                    .scoring(scored.map(batch -> {
+                        // Observing may open a model, as scoring does.
+                        PolicyCache.shared().enter(run);
+                        return new Message<>(learner.observe(batch, when));
+                    }))
                     .collect()
                     .forEach(message -> observations.putAll(message.value()));
             next.put(

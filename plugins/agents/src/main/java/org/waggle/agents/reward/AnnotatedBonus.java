@@ -1,5 +1,6 @@
 package org.waggle.agents.reward;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Remark;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
@@ -87,6 +89,14 @@ public record AnnotatedBonus(
                     ? new State(new TreeMap<>(), List.of(), new byte[0])
                     : Bytes.read(bytes, State.class);
         }
+
+        Remark metrics() {
+            Map<String, List<Double>> counts = Map.of(
+                    "oni/labels", List.of((double) labels.size()),
+                    "oni/helpful_labels", List.of((double) Collections.frequency(labels.values(), true)),
+                    "oni/queue", List.of((double) queue.size()));
+            return new Remark("", "", true, Map.of(), counts);
+        }
     }
 
     /**
@@ -108,8 +118,9 @@ public record AnnotatedBonus(
 
     @Override
     public Scores score(Group group, byte[] state, StepContext context) {
-        Predicate<String> isHelpful = helpful(State.of(state));
-        return TurnScores.of(group.completions().stream().map(episode -> {
+        State known = State.of(state);
+        Predicate<String> isHelpful = helpful(known);
+        Scores scores = TurnScores.of(group.completions().stream().map(episode -> {
             Map<String, Integer> counts = new HashMap<>();
             return TurnTexts.of(episode).stream()
                     .mapToDouble(text -> !text.isEmpty() && isHelpful.test(text)
@@ -117,6 +128,7 @@ public record AnnotatedBonus(
                             : 0)
                     .toArray();
         }));
+        return new Scores(scores.values(), scores.steps(), Collections.nCopies(group.size(), known.metrics()));
     }
 
     private static Predicate<String> helpful(State state) {
