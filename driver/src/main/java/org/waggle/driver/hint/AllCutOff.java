@@ -13,7 +13,12 @@ record AllCutOff() implements Hint {
 
     @Override
     public Optional<String> seenIn(Recent recent) {
-        return recent.nowIs("completions/clipped_ratio", share -> share >= 1)
+        boolean isAllCut = recent.nowIs("completions/clipped_ratio", share -> share >= 1);
+        if (isAllCut && recent.nowIs("episodes/turns", turns -> turns > 0)) {
+            return Optional.of("every episode is cut off; raise the limit that end_reason names in the view turns, or"
+                    + " episodes.max-turn-tokens");
+        }
+        return isAllCut
                 ? Optional.of("every completion is truncated at max-tokens; raise max-tokens, or run more SFT so that"
                         + " the model learns to stop")
                 : Optional.empty();
