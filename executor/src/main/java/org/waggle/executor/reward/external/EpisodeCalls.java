@@ -34,9 +34,10 @@ record EpisodeCalls(PythonEnvironment spec, PythonProgram program) {
         return JsonNodeFactory.instance.objectNode().put("convention", convention);
     }
 
-    /** Returns a request that names the environment. */
+    /** Returns a request that names the environment; a worker has one pool of instances for equal settings. */
     ObjectNode withEnvironment(String convention) {
-        return request(convention).put("environment", spec.settings().toString());
+        return request(convention)
+                .put("environment", spec.settings().<ObjectNode>without("file").toString());
     }
 
     /** Runs requests in the worker. They may run twice, the second time in a new worker. */

@@ -29,10 +29,13 @@ public record PythonProgram(String run, String file, String executable, CodeSour
         return new PythonProgram("", file, component.executable(), () -> PythonCode.read(file));
     }
 
-    /** Returns code that the driver has read outside a run. Other code under the same name gets another worker. */
+    /**
+     * Returns code that the driver has read outside a run. Equal code shares a worker, which is stopped like that of an
+     * abandoned run.
+     */
     public static PythonProgram of(PythonComponent component, PythonCode code) {
-        String version = component.file() + "#" + UUID.nameUUIDFromBytes(code.archive());
-        return new PythonProgram("", version, component.executable(), () -> code);
+        String version = UUID.nameUUIDFromBytes(code.archive()).toString();
+        return new PythonProgram(version, "", component.executable(), () -> code);
     }
 
     /** Stops this JVM's workers of a run. */
