@@ -43,7 +43,7 @@ class PackedBatch(NamedTuple):
 
 
 class Runs(NamedTuple):
-    """Consecutive slots of a step that attend in one call; KeyRuns.java cuts them. Empty for one call over all slots."""
+    """Consecutive slots of a step that attend in one call; KeyRuns.java cuts them. Empty unless the session is isolated."""
 
     slots: List[int]  # how many each run has
     keys: List[int]  # how many they read
@@ -188,17 +188,22 @@ def runs_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, runs: Runs, ho
     """cache_attention() of one run at a time. The mask must allow each slot, also an idle one, a key that its run reads."""
     if len(runs.slots) == 0:
         return cache_attention(q, k, v, mask, how)
+    # Products of fewer than four rows round by their address, which depends on the thread that gets the slot.
+    K, group = how.kv_heads, how.heads // how.kv_heads
+    rows = max(4, group)
+    q = F.pad(torch.unflatten(q, 1, [K, group]), [0, 0, 0, rows - group]).flatten(1, 2)
+    how = Attention(K * rows, K, how.scale, how.window, how.cap)
     qs, ks, vs, masks = q.split(runs.slots), k.split(runs.slots), v.split(runs.slots), mask.split(runs.slots)
     parts: List[Tensor] = []
     for i, n in enumerate(runs.keys):
         own = [qs[i], ks[i].narrow(2, 0, n), vs[i].narrow(2, 0, n), masks[i].narrow(3, 0, n)]
-        if runs.slots[i] * how.kv_heads > 1:
+        if runs.slots[i] * K > 1:
             parts.append(cache_attention(own[0], own[1], own[2], own[3], how))
         else:
             # A lone product would be split among the threads, which rounds differently.
             own = [x.expand([2] + list(x.size()[1:])) for x in own]
             parts.append(cache_attention(own[0], own[1], own[2], own[3], how)[:1])
-    return torch.cat(parts)
+    return torch.cat(parts).view(q.size(0), K, rows, -1)[:, :, :group].flatten(1)
 
 
 def eager_attention(q: Tensor, k: Tensor, v: Tensor, mask: Tensor, how: Attention) -> Tensor:

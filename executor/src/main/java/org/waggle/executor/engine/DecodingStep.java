@@ -33,7 +33,7 @@ final class DecodingStep implements AutoCloseable {
      * @param feed [5, rows]: token, position, what to keep, what is too short, uniform draw
      * @param firstRow the row of the cache that the feed starts at
      * @param used places of the cache in use; 0 if there is nothing to feed
-     * @param runs see {@link KeyRuns}; empty if all rows read that many
+     * @param runs see {@link KeyRuns}; empty unless the session is isolated
      * @param early whether a completion is too short to end
      */
     record Order(PtNDArray feed, int firstRow, int used, int[] runs, boolean early, SamplingSettings settings) {

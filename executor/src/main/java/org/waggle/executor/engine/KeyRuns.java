@@ -10,7 +10,7 @@ final class KeyRuns {
     private KeyRuns() {}
 
     /**
-     * Returns [2, n]: the rows of each run, and the keys that they read. Empty if one run has all rows.
+     * Returns [2, n]: the rows of each run, and the keys that they read.
      *
      * @param lengths keys of each row; 0 for an idle row, which joins any run
      */
@@ -28,6 +28,6 @@ final class KeyRuns {
             }
             rows[run]++;
         }
-        return run == 0 ? new int[0] : Padding.pairs(Arrays.copyOf(rows, run + 1), Arrays.copyOf(keys, run + 1));
+        return Padding.pairs(Arrays.copyOf(rows, run + 1), Arrays.copyOf(keys, run + 1));
     }
 }

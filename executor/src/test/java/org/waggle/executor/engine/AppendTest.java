@@ -73,10 +73,11 @@ class AppendTest {
         }
     }
 
-    /** With four or more query heads for each key head, padding changes the rounding of long sums. */
+    /** With four or more query heads for each key head, rounding depends on padding; with fewer, on the thread. */
     static List<Named<ModelShape>> groupedHeads() {
         return List.of(
-                Named.of("tuned", new DecoderShape(37, 32, 48, 2, 7, 1, 64, 2048, 10000, 1e-5, true)),
+                Named.of("groups of 7", new DecoderShape(37, 32, 48, 1, 7, 1, 64, 2048, 10000, 1e-5, true)),
+                Named.of("groups of 3", new DecoderShape(37, 32, 48, 1, 9, 3, 64, 2048, 10000, 1e-5, true)),
                 NetworkDecodingTest.family(
                         "gemma2",
                         "'num_key_value_heads': 1, 'head_dim': 16, 'sliding_window': 150, 'attn_logit_softcapping':"
@@ -113,7 +114,7 @@ class AppendTest {
 
     @Test
     void shortAndIdleRowsShareARun() {
-        assertThat(KeyRuns.of(new int[] {0, 5, 128, 0})).isEmpty();
+        assertThat(KeyRuns.of(new int[] {0, 5, 128, 0})).containsExactly(4, 128);
         assertThat(KeyRuns.of(new int[] {0, 70, 5, 129, 0, 160, 161, 9})).containsExactly(3, 3, 1, 1, 96, 160, 192, 32);
     }
 
