@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,16 +68,10 @@ class BitIdenticalRunIT {
         Faults.plant(faults, "reward", Faults.Kind.THROW);
         Faults.plant(faults, "gradient-5", Faults.Kind.HALT);
 
-        RunFiles run = train(
-                "cluster",
-                "local-cluster[2,1,1024]",
-                "--conf",
-                "spark.executor.memory=1g",
-                "--conf",
-                "spark.cores.max=2",
-                "--conf",
-                "spark.executor.extraJavaOptions=-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -D%s=%s"
-                        .formatted(Faults.FOLDER, faults));
+        List<String> settings = new ArrayList<>(ChildJvms.ofExecutors("-D%s=%s".formatted(Faults.FOLDER, faults)));
+        settings.addAll(List.of("--conf", "spark.executor.memory=1g", "--conf", "spark.cores.max=2"));
+
+        RunFiles run = train("cluster", "local-cluster[2,1,1024]", settings.toArray(String[]::new));
 
         assertThat(faults).isEmptyDirectory();
         assertSame(run);

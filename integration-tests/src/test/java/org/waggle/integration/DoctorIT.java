@@ -95,9 +95,7 @@ class DoctorIT {
                 "--conf",
                 "spark.executor.memory=1g",
                 "--conf",
-                "spark.cores.max=2",
-                "--conf",
-                "spark.executor.extraJavaOptions=-XX:+UseSerialGC -XX:TieredStopAtLevel=1"));
+                "spark.cores.max=2"));
         command.addAll(List.of(settings));
         Waggle.Outcome said = Waggle.spark("local-cluster[2,1,1024]", command.toArray(String[]::new));
         assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);

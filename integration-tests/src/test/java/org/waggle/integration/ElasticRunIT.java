@@ -44,10 +44,9 @@ class ElasticRunIT {
         Faults.plant(folder, "gradient-2", Faults.Kind.WAIT);
         Faults.plant(folder, "gradient-5", Faults.Kind.WAIT);
         List<String> options = new ArrayList<>(cluster.settings(3));
+        options.addAll(ChildJvms.ofExecutors("-D%s=%s".formatted(Faults.FOLDER, folder)));
         List.of(
                         "spark.scheduler.minRegisteredResourcesRatio=0",
-                        "spark.executor.extraJavaOptions=%s -D%s=%s"
-                                .formatted(StandaloneCluster.SHORT_LIVED, Faults.FOLDER, folder),
                         "spark.eventLog.enabled=true",
                         "spark.eventLog.dir=" + Files.createDirectory(events()),
                         "spark.eventLog.compress=false",

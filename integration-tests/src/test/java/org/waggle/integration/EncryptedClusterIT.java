@@ -30,7 +30,6 @@ class EncryptedClusterIT {
                 List.of("train", recipe, "--run", folder.resolve("encrypted").toString()));
         setting(command, "spark.executor.memory", "1g");
         setting(command, "spark.cores.max", "2");
-        setting(command, "spark.executor.extraJavaOptions", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         // Kubernetes' own way to give the secret is known to its master alone.
         setting(command, "spark.authenticate.secret", "0123456789abcdef");
         Chart.of(folder, Chart.LEAST)

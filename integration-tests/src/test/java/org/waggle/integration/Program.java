@@ -25,11 +25,12 @@ final class Program {
     static List<String> java(List<String> options, String type) {
         List<String> command =
                 new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow()));
+        command.addAll(ChildJvms.options());
         command.addAll(options);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("--add-opens") || option.startsWith("-Dio.netty"))
                 .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), type));
+        command.addAll(List.of("-cp", ChildJvms.classPath(), type));
         return command;
     }
 

@@ -14,9 +14,6 @@ import java.util.stream.Stream;
 
 /** Spark's standalone master and workers, each in a JVM of its own, from the jars on the class path. */
 final class StandaloneCluster implements AutoCloseable {
-    /** Of JVMs that live for seconds: compiled once, in haste. */
-    static final String SHORT_LIVED = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
-
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String HOST = "127.0.0.1";
 
@@ -100,7 +97,8 @@ final class StandaloneCluster implements AutoCloseable {
      * @param executors how many it wants, of one core each
      */
     List<String> settings(int executors) {
-        return List.of(
+        List<String> settings = new ArrayList<>(ChildJvms.ofExecutors());
+        settings.addAll(List.of(
                 "--master",
                 master(),
                 "--conf",
@@ -108,15 +106,12 @@ final class StandaloneCluster implements AutoCloseable {
                 "--conf",
                 "spark.executor.cores=1",
                 "--conf",
-                "spark.executor.extraJavaOptions=" + SHORT_LIVED,
-                "--conf",
                 "spark.cores.max=" + executors,
                 "--conf",
                 "spark.ui.enabled=false",
                 "--conf",
-                "spark.driver.host=" + HOST,
-                "--conf",
-                "spark.executor.extraClassPath=" + System.getProperty("java.class.path"));
+                "spark.driver.host=" + HOST));
+        return settings;
     }
 
     private String[] masterArguments() {
@@ -140,8 +135,7 @@ final class StandaloneCluster implements AutoCloseable {
     }
 
     private void launch(String name, String type, String... arguments) throws IOException {
-        List<String> command = Program.java(
-                List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=INFO"), type);
+        List<String> command = Program.java(List.of("-Xmx256m", "-Dlog4j2.level=INFO"), type);
         command.addAll(List.of(arguments));
         processes.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -77,6 +77,9 @@ final class Waggle {
 
     static String[] onSpark(String master, List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
+        if (master.startsWith("local-cluster") && all.stream().noneMatch(each -> each.contains("extraJavaOptions"))) {
+            all.addAll(ChildJvms.ofExecutors());
+        }
         all.addAll(List.of("--master", master, "--conf", "spark.ui.enabled=false"));
         return all.toArray(String[]::new);
     }

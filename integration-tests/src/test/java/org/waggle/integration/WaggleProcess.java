@@ -55,8 +55,6 @@ final class WaggleProcess implements AutoCloseable {
         command.addAll(Program.java(
                 List.of(
                         "-Xmx1g",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
                         "-Dlog4j2.configurationFile=classpath:log4j2-waggle.properties",
                         "-D%s=%s".formatted(Faults.FOLDER, folder)),
                 Main.class.getName()));
