@@ -21,6 +21,10 @@ public record EpisodeRecipe(
         @Doc("Maximum prompt length with tool schemas and the first observation, >= 1. A longer one fails its episode.")
         int maxPromptTokens)
         implements Serializable {
+    /** The defaults in full, because a stored recipe omits them and is read without filling in keys. */
+    static final String DEFAULT_KEYS =
+            "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
+
     /** The defaults. */
     public static final EpisodeRecipe DEFAULT = new EpisodeRecipe(10, 0, 256, 2048);
 

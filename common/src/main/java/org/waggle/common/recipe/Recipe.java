@@ -63,9 +63,7 @@ public record Recipe(
         @Later @Default("none") @Doc("Tools or a game that the policy interacts with over several turns.")
         Environment environment,
 
-        @Later
-        @Default("{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}")
-        @Doc("Limits on the turns and tokens of an episode.")
+        @Later @Default(EpisodeRecipe.DEFAULT_KEYS) @Doc("Limits on the turns and tokens of an episode.")
         EpisodeRecipe episodes,
 
         @Default("{}") @Doc("Reward functions by name. Each scores every completion and forms one reward channel.")
