@@ -22,7 +22,7 @@ class Definition:
     def __init__(self, code: Code, settings: dict[str, Any]) -> None:
         self.settings = settings
         self.tools = [code.named(name, ADVICE) for name in settings.get("tools", [])]
-        factory = code.named(settings["factory"], ADVICE) if settings["factory"] else lambda: None
+        factory: Any = code.named(settings["factory"], ADVICE) if settings["factory"] else lambda: None
         self.is_routed = isinstance(factory, dict)
         self.factories: dict[Any, Any] = factory if self.is_routed else {None: factory}
         for each in self.factories.values():

@@ -62,7 +62,7 @@ def plain(value: Any) -> Any:
 def trl_keywords(function: Callable[..., Any], request: dict[str, Any], logs: Logs) -> dict[str, Any]:
     """Returns the arguments that GRPOTrainer passes, less those that the function does not take."""
     columns = columns_of(request, len(request["arguments"]["completions"]))
-    keywords = {name: values for name, values in columns.items() if name not in ("prompt", "completion")}
+    keywords: dict[str, Any] = {name: values for name, values in columns.items() if name not in ("prompt", "completion")}
     keywords.update(
         request["arguments"], trainer_state=TrainerState(**request["state"]), log_metric=logs.log_metric, log_extra=logs.log_extra
     )
