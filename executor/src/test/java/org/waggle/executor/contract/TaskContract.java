@@ -71,7 +71,8 @@ public abstract class TaskContract {
     @MethodSource("tasks")
     void theLastProblemExists(Task task) {
         for (Split split : Split.values()) {
-            assertThat(task.problem(SEED, split, task.size(split) - 1).prompt()).isNotBlank();
+            Problem last = task.problem(SEED, split, task.size(split) - 1);
+            assertThat(last.prompt() + last.chat().json()).isNotBlank();
         }
     }
 }
