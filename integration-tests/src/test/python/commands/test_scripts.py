@@ -17,6 +17,7 @@ GPU_MEMORY = "integration-tests/gpu/memory.py"
 GPU_DISCOVERY = "deploy/gpus.sh"
 SPARK_SUBMIT = "deploy/spark-submit.sh"
 REWARD_AGAINST_KL = "integration-tests/benchmarks/reward_against_kl.py"
+SHOP = "recipes/data/shop/generate.py"
 NOT_RUN_HERE = {
     "integration-tests/benchmarks/sentiment_export.py": "end_to_end/test_sentiment.py runs it",
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
@@ -35,6 +36,7 @@ def test_every_documented_script_is_accounted_for():
     scripts = {name for name in files if re.search(rb"\A#!|\nif __name__ ==", (ROOT / name).read_bytes())}
 
     assert scripts == {
+        SHOP,
         GPU_CHECK,
         GPU_LAUNCHES,
         GPU_GENERAL_DECODING,
@@ -129,3 +131,12 @@ def test_spark_submit_trains_a_recipe(tmp_path):
     run(ROOT / SPARK_SUBMIT, *options, recipe, cwd=tmp_path, SPARK_HOME=pyspark.__path__[0], SPARK_LOCAL_IP="127.0.0.1")
 
     assert (tmp_path / "runs/sums/checkpoints/step-000002/policy/model.safetensors").is_file()
+
+
+def test_the_shop_data_is_what_its_generator_writes(tmp_path):
+    (tmp_path / "generate.py").write_bytes((ROOT / SHOP).read_bytes())
+
+    run(sys.executable, "generate.py", cwd=tmp_path)
+
+    for name in ("customers.csv", "orders.csv", "questions.jsonl"):
+        assert (tmp_path / name).read_bytes() == (ROOT / SHOP).with_name(name).read_bytes()

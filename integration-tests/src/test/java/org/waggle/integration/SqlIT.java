@@ -43,7 +43,8 @@ class SqlIT {
         spark.sql("DROP DATABASE IF EXISTS shop CASCADE");
         spark.sql("CREATE DATABASE shop LOCATION '%s'".formatted(folder.resolve("shop")));
         spark.sql("CREATE TABLE shop.orders USING parquet AS SELECT id, id % 2 AS customer, CAST(id + 0.7 AS DOUBLE) AS"
-                + " price, TIMESTAMP '2024-03-03 23:30:00' AS sold, array(id) AS tags FROM range(4)");
+                + " price, TIMESTAMP '2024-03-03 23:30:00' AS sold, array(named_struct('a', map(id, 'x'))) AS tags"
+                + " FROM range(4)");
         spark.sql("CREATE VIEW shop.customers AS VALUES (0, 'Ann'), (1, NULL) AS t(id, name)");
     }
 

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.MapType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
@@ -70,22 +73,27 @@ public final class ReferenceCheck {
     private List<Object> values(Row row) {
         List<Object> values = new ArrayList<>();
         for (int i = 0; i < row.size(); i++) {
-            values.add(value(row.get(i)));
+            values.add(value(row.get(i), row.schema().fields()[i].dataType()));
         }
         return values;
     }
 
-    private @Nullable Object value(@Nullable Object value) {
+    /** A row's getters convert Scala's collections, whose types differ between Spark versions. */
+    private @Nullable Object value(@Nullable Object value, DataType type) {
         if (value instanceof Row struct) {
             return values(struct);
         }
-        if (value instanceof scala.collection.Seq) {
-            return values(RowFactory.create(RowFactory.create(value).getList(0).toArray()));
+        if (value != null && type instanceof ArrayType array) {
+            return RowFactory.create(value).getList(0).stream()
+                    .map(item -> value(item, array.elementType()))
+                    .toList();
         }
-        if (value instanceof scala.collection.Map) {
-            Map<Object, Object> map = new LinkedHashMap<>();
-            RowFactory.create(value).getJavaMap(0).forEach((key, each) -> map.put(value(key), value(each)));
-            return map;
+        if (value != null && type instanceof MapType map) {
+            Map<Object, Object> entries = new LinkedHashMap<>();
+            RowFactory.create(value)
+                    .getJavaMap(0)
+                    .forEach((key, each) -> entries.put(value(key, map.keyType()), value(each, map.valueType())));
+            return entries;
         }
         if (value instanceof Timestamp time) {
             return local(time.toInstant());
