@@ -463,10 +463,10 @@ class MultiTurn(RlPhase):
 
 
 class Oni(RlPhase):
-    """PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge labels the observations of episodes as
-    helpful or not, and a classifier distills the labels into turn rewards; set rewards.intrinsic.annotator.model.
-    Unlike in the paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is
-    synchronous, and there is no ranking variant.
+    """PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named policy, labels
+    the observations of episodes as helpful or not, and a classifier distills the labels into turn rewards. Unlike in
+    the paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is synchronous,
+    and there is no ranking variant.
 
     Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 
