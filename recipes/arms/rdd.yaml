@@ -1,4 +1,4 @@
-# Exploration bonuses (RDD, arXiv:2505.11044) in 6 × 6 mazes whose exit is out of reach, from a policy that moves at
+# Exploration bonuses (RDD, arXiv:2505.11044) in 6 × 6 mazes whose exit is far from the key, from a policy that moves at
 # random, at equal episodes and updates. The metric is the number of new cells per episode of 12 moves.
 #
 #   ./waggle compare recipes/arms/rdd.yaml
