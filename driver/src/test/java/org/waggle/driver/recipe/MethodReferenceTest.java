@@ -22,8 +22,15 @@ class MethodReferenceTest {
     private static final String JUDGED =
             "task: {judge: {type: judge, model: policy, question: '?', compares: true}, task: addition}";
 
-    private static final Map<String, String> REQUIRED =
-            Map.of("master-rm", JUDGED, "spct", JUDGED, "spark-coevo", JUDGED.replace(", task: addition", ""));
+    private static final Map<String, String> REQUIRED = Map.of(
+            "g-ra",
+            "rewards: {outcome: exact-match}",
+            "master-rm",
+            JUDGED,
+            "spct",
+            JUDGED,
+            "spark-coevo",
+            JUDGED.replace(", task: addition", ""));
 
     private final MethodReference reference = new MethodReference(ShippedRecipe.REGISTRY);
 
@@ -40,6 +47,7 @@ class MethodReferenceTest {
     void everyMethodMakesAPhaseThatCanBeRun(String method) throws IOException {
         Recipe recipe = new ShippedRecipe("arithmetic-grpo.yaml")
                 .read(List.of(
+                        "environment=" + (method.equals("eef-explore") ? "maze" : "none"),
                         "phases=[{type: %s, steps: 3, %s}]".formatted(method, REQUIRED.getOrDefault(method, ""))));
 
         assertThat(recipe.phases()).extracting(phase -> phase.name()).containsExactly(method);
@@ -55,8 +63,8 @@ class MethodReferenceTest {
     @Test
     void componentsAreThereByNameToo() {
         assertThat(reference.list())
-                .containsPattern(
-                        "(?m)^evaluator +best-of-majority, by-column, contamination-audit, drift, greedy, majority-at-k,\\s+mean-score");
+                .containsPattern("(?m)^evaluator +best-of-majority, by-column, contamination-audit, drift, greedy,"
+                        + " majority-at-k,\\s+mean-score");
         assertThat(reference.page("contamination-audit"))
                 .startsWith("contamination-audit (evaluator): Detects test set contamination")
                 .contains("\n  share            0.6\n");
