@@ -24,9 +24,9 @@ class RecipeSyntaxTest {
     @Test
     void fileThatIsNoMapIsRefused() {
         assertThat(new RecipeText("hello\n").refusal())
-                .isEqualTo(
-                        "Invalid recipe: hello (must be a map of name, seed, models, task, rewards, evaluators,"
-                                + " engine, checkpoints, nodes, exchange, scheduled, trackers, rollouts, phases), recipe.yaml line 1");
+                .isEqualTo("Invalid recipe: hello (must be a map of name, seed, models, task, environment, episodes,"
+                        + " rewards, evaluators, engine, checkpoints, nodes, exchange, scheduled, trackers,"
+                        + " rollouts, phases), recipe.yaml line 1");
     }
 
     @Test
@@ -97,8 +97,8 @@ class RecipeSyntaxTest {
         }
 
         assertThat(new RecipeText(bomb.toString()).refusal())
-                .isEqualTo(
-                        "Cannot read recipe.yaml: its aliases expand to more than 10000 values (too large for a recipe)");
+                .isEqualTo("Cannot read recipe.yaml: its aliases expand to more than 10000 values (too large for a"
+                        + " recipe)");
     }
 
     @Test
@@ -112,7 +112,8 @@ class RecipeSyntaxTest {
     void tagIsRefused() {
         assertThat(sound.with("seed: 1", "seed: !!int 1").refusal())
                 .isEqualTo(
-                        "Invalid tag: tag:yaml.org,2002:int (YAML tags are not supported: remove it), recipe.yaml line 2");
+                        "Invalid tag: tag:yaml.org,2002:int (YAML tags are not supported: remove it), recipe.yaml line"
+                                + " 2");
     }
 
     @Test
@@ -133,7 +134,8 @@ class RecipeSyntaxTest {
         assertThat(sound.with("ks: [1, 4]", "ks: " + "[".repeat(60) + "]".repeat(60))
                         .refusal())
                 .isEqualTo(
-                        "Cannot read recipe.yaml: Nesting Depth exceeded max 50 (too large or too deeply nested for a recipe)");
+                        "Cannot read recipe.yaml: Nesting Depth exceeded max 50 (too large or too deeply nested for a"
+                                + " recipe)");
     }
 
     @Test

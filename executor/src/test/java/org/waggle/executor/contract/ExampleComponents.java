@@ -32,6 +32,7 @@ import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.Shaping;
 import org.waggle.executor.composer.WeightedSum;
+import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.episode.JavaEnvironment;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
@@ -174,6 +175,7 @@ final class ExampleComponents {
             new JavaEnvironment(Environment.None.class.getName()),
             new Length(2, 3, 4),
             new Finished(),
+            new EnvironmentReward(""),
             new OfReference(new ExactMatch(), "answer"),
             new MathAnswer(),
             new PythonReward("rewards.py", "score", "python3", 5),

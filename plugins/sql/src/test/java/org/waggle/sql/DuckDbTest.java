@@ -124,7 +124,7 @@ class DuckDbTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SELECT sum(a.range * b.range) FROM range(100000000) a, range(100000000) b",
+                "SELECT sum(a.range * b.range * c.range) FROM range(10000) a, range(10000) b, range(10000) c",
                 "SELECT * FROM range(100000000000000) WHERE hash(range) % 10000000000000 = 1 OR range < 3",
                 "WITH RECURSIVE t(n) AS (SELECT 1 UNION ALL SELECT n FROM t) SELECT max(n) FROM t"
             })
