@@ -46,3 +46,11 @@ def test_the_migration_guide_trains_on_a_verl_dataset_and_reward(spark, tmp_path
     exec(shortened(example("docs/trl-and-verl.md", "waggle.Grpo"), tmp_path), names)
 
     assert {row.reward - len(row.completion) for row in names["model"].rollouts.collect()} == {5}
+
+
+def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
+    names = {"__name__": "__main__"}
+    exec(shortened(example("docs/agents.md", "waggle.Grpo"), tmp_path), names)
+
+    assert names["agent"].turns.where("turn = 1").count() == 2 * 2 * 8
+    assert "prediction_episode" in capsys.readouterr().out
