@@ -26,6 +26,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/aggregation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/python_reward.py": "a timing that needs an idle machine",
+    "integration-tests/benchmarks/tool_step.py": "a timing that needs an idle machine",
 }
 
 
