@@ -159,6 +159,22 @@ class EpisodeCommandsIT {
                 "Cannot open the adder");
         assertRefused(onSpark("train", recipe, run, "--set=environment=none"), "Missing value: environment");
         assertRefused(onSpark("train", Waggle.tiny(folder), run, ADDER), "the model has no chat template");
+        assertRefused(
+                onSpark(
+                        "train",
+                        recipe,
+                        run,
+                        "--set=environment=maze",
+                        "--set=rewards={won: {type: environment, name: sucess}}"),
+                "name of the reward environment: sucess (the environment returns success)");
+        assertRefused(
+                onSpark(
+                        "train",
+                        recipe,
+                        run,
+                        "--set=environment={type: sql, tables: [shop]}",
+                        "--set=rewards={won: environment}"),
+                "this environment returns no rewards");
         assertThat(folder.resolve("run/recipe.yaml")).doesNotExist();
     }
 

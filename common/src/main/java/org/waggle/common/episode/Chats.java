@@ -68,10 +68,13 @@ public final class Chats {
     /** Returns the names of a chat's tools, in order. */
     public static List<String> toolNames(Chat chat) {
         return Json.elements(tree(chat).path(TOOLS))
-                .map(tool -> (tool.has(FUNCTION) ? tool.get(FUNCTION) : tool)
-                        .path(NAME)
-                        .asText())
+                .map(tool -> function(tool).path(NAME).asText())
                 .toList();
+    }
+
+    /** Returns the function of a tool's schema or call, with or without OpenAI's wrapper. */
+    public static JsonNode function(JsonNode tool) {
+        return tool.hasNonNull(FUNCTION) ? tool.get(FUNCTION) : tool;
     }
 
     /** Appends text to the last message, after a separator unless that message is empty. */

@@ -25,14 +25,16 @@ public record EpisodeRecipe(
     static final String DEFAULT_KEYS =
             "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
 
-    /** The defaults. */
-    public static final EpisodeRecipe DEFAULT = new EpisodeRecipe(10, 0, 256, 2048);
-
     /** Validates the ranges. */
     public EpisodeRecipe {
         Check.that(maxTurns >= 1, "max-turns", maxTurns, "must be >= 1");
         Check.that(maxTurnTokens >= 0, "max-turn-tokens", maxTurnTokens, "must be >= 0");
         Check.that(maxObservationTokens >= 1, "max-observation-tokens", maxObservationTokens, "must be >= 1");
         Check.that(maxPromptTokens >= 1, "max-prompt-tokens", maxPromptTokens, "must be >= 1");
+    }
+
+    /** Returns the most tokens that a prompt may have, given a model's context length and the sampler's max-tokens. */
+    public int longestPrompt(int maxPositions, int maxTokens) {
+        return Math.min(maxPromptTokens, maxPositions - maxTokens);
     }
 }

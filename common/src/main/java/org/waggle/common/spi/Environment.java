@@ -3,6 +3,7 @@ package org.waggle.common.spi;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -36,6 +37,23 @@ public interface Environment extends Component {
     /** Returns true if it may read any column of a dataset, so that rows keep them all, with their types. */
     default boolean takesSourceColumns() {
         return false;
+    }
+
+    /**
+     * Returns true if it builds each problem from a row's columns, so that rows with one prompt are different problems.
+     */
+    default boolean buildsProblems() {
+        return false;
+    }
+
+    /** Returns the names of all rewards that its episodes can return, or nothing if they are not known in advance. */
+    default Optional<List<String>> rewardNames() {
+        return Optional.empty();
+    }
+
+    /** Returns a message if its settings contradict {@code episodes.max-turns}. */
+    default Optional<String> contradiction(int maxTurns) {
+        return Optional.empty();
     }
 
     /**

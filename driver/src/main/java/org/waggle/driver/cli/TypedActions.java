@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.ToolCall;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.tokenizer.CallSyntax;
 
@@ -50,7 +51,7 @@ record TypedActions(JsonNode tools) {
 
     private Optional<JsonNode> tool(String name) {
         return Json.elements(tools)
-                .map(tool -> tool.has("function") ? tool.get("function") : tool)
+                .map(Chats::function)
                 .filter(tool -> tool.path("name").asText().equals(name))
                 .findFirst();
     }

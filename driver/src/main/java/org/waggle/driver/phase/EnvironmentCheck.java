@@ -52,6 +52,10 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
             return Optional.of(new Objection(
                     "rewards", "Missing value: environment (the reward environment scores its episodes)"));
         }
+        Optional<Objection> unknown = unknownReward(recipe);
+        if (unknown.isPresent()) {
+            return unknown;
+        }
         try {
             recipe.parts().stream()
                     .filter(EnvironmentCheck::appliesTo)
@@ -62,6 +66,22 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         } catch (RunException e) {
             return Optional.of(new Objection("environment", String.valueOf(e.getMessage())));
         }
+    }
+
+    /** A reward that the environment never returns would score every episode 0. */
+    private static Optional<Objection> unknownReward(Recipe recipe) {
+        return recipe.environment()
+                .rewardNames()
+                .flatMap(known -> Components.find(recipe, EnvironmentReward.class).stream()
+                        .map(EnvironmentReward::name)
+                        .filter(name -> name.isEmpty() ? known.isEmpty() : !known.contains(name))
+                        .findFirst()
+                        .map(name -> known.isEmpty()
+                                ? "Invalid reward: environment (this environment returns no rewards; use one that"
+                                        + " scores the answer)"
+                                : "Invalid name of the reward environment: %s (the environment returns %s)"
+                                        .formatted(name, String.join(", ", known)))
+                        .map(message -> new Objection("rewards", message)));
     }
 
     /**
@@ -106,6 +126,6 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                 .mapToInt(SamplingSettings::maxTokens)
                 .max()
                 .orElse(0);
-        return Math.min(recipe.episodes().maxPromptTokens(), model.shape().maxPositions() - sampled);
+        return recipe.episodes().longestPrompt(model.shape().maxPositions(), sampled);
     }
 }

@@ -3,7 +3,6 @@ package org.waggle.driver.phase;
 import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.sampler.PlainSampler;
 
 /** Finds the settings of an RL phase that do not work with the recipe's environment. */
@@ -21,11 +20,7 @@ record EnvironmentLimits(Reinforcement phase, Recipe recipe) {
             found.add("Invalid phases.%s.sampler: it samples single turns (must be plain with an environment)"
                     .formatted(phase.name()));
         }
-        if (recipe.environment() instanceof TrlEnvironment trl
-                && trl.maxToolCallingIterations() >= recipe.episodes().maxTurns()) {
-            found.add("Invalid environment.max-tool-calling-iterations: %d (must be less than episodes.max-turns, %d)"
-                    .formatted(trl.maxToolCallingIterations(), recipe.episodes().maxTurns()));
-        }
+        recipe.environment().contradiction(recipe.episodes().maxTurns()).ifPresent(found::add);
         if (phase.allocator().usesGradientNorms(0)) {
             found.add(
                     "Invalid phases.%s.allocator: it uses gradient norms, which would include observations (choose another with an environment)"

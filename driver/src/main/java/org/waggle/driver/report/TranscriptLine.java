@@ -43,7 +43,7 @@ public record TranscriptLine(Kind kind, String label, String text) {
     public static List<TranscriptLine> opening(JsonNode chat) {
         return Stream.concat(
                         Json.elements(chat.path(Chats.TOOLS))
-                                .map(tool -> tool.has("function") ? tool.get("function") : tool)
+                                .map(Chats::function)
                                 .map(tool -> new TranscriptLine(
                                         Kind.SCHEMA,
                                         "schema " + tool.path("name").asText(),

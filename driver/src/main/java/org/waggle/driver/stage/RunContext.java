@@ -13,6 +13,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -26,6 +27,7 @@ import org.waggle.driver.state.ShardCut;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.rollout.GroupSampler;
 import org.waggle.executor.rollout.SingleTurns;
@@ -137,9 +139,9 @@ public record RunContext(
 
     /** Returns the recipe's environment, ready to run on executors; empty in single-turn training. */
     public Optional<Guarded<Environment>> environment() {
-        String name = "environment " + recipe.environment().getClass().getSimpleName();
         return recipe.hasEnvironment()
-                ? Optional.of(new Guarded<>(name, code.environment(recipe), engine().componentTimeoutSeconds()))
+                ? Optional.of(EpisodeRunner.of(EnvironmentRecipe.of(recipe), code.environment(recipe))
+                        .environment())
                 : Optional.empty();
     }
 

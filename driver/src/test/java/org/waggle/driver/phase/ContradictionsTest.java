@@ -96,7 +96,7 @@ class ContradictionsTest {
                                         "folder", new PromptRecipe.Plain(), new AdapterRecipe.None())),
                         task,
                         new Environment.None(),
-                        EpisodeRecipe.DEFAULT,
+                        new EpisodeRecipe(10, 0, 256, 2048),
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
                         new EngineRecipe(

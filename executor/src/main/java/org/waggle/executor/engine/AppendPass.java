@@ -11,7 +11,10 @@ import java.util.List;
  * that slot alone.
  */
 final class AppendPass {
-    /** Most tokens of a span. It bounds attention's masks and scores, and is a whole number of delta.py's chunks. */
+    /**
+     * Maximum number of tokens in a span. It bounds attention's masks and scores, and is a whole number of delta.py's
+     * chunks.
+     */
     static final int SPAN_TOKENS = 128;
 
     private final List<Span> spans = new ArrayList<>();

@@ -14,8 +14,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /**
  * Decoding with a preallocated cache of keys and values, one place for each token of each slot.
  *
- * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so what a slot draws depends on
- * the other slots at most in its last bits, and after {@link #isolate} not at all. Of one thread at a time.
+ * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so the other slots can only
+ * change the rounding of its logits, and after {@link #isolate} not even that. Not thread-safe.
  */
 final class CachedDecoding implements DecodingSession {
     private final TorchPolicy policy;

@@ -46,7 +46,8 @@ public final class EpisodeLoop {
     public Trajectory run(Problem problem, Seed group, int sample) {
         String about = "problem %s, sample %d".formatted(problem.id(), sample);
         ObjectNode opening = Chats.tree(Chats.of(problem));
-        try (Episode episode = open(problem, group, sample, about)) {
+        try (GuardedEpisode episode = GuardedEpisode.open(environment, about, problem, group, sample)) {
+            opened = episode.episode();
             Chat chat = episode.opening();
             opening = Chats.tree(chat);
             agent.start(episode, chat);
@@ -58,11 +59,6 @@ public final class EpisodeLoop {
             }
             return new Trajectory(opening, turns, Map.of(), End.FAILED, String.valueOf(e.getMessage()));
         }
-    }
-
-    private Episode open(Problem problem, Seed group, int sample, String about) {
-        opened = GuardedEpisode.call(environment, about, it -> it.open(problem, group, sample));
-        return new GuardedEpisode(environment, opened, about);
     }
 
     private End takeTurns(Episode episode) {

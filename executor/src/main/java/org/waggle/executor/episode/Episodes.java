@@ -43,7 +43,7 @@ public record Episodes(
 
     @Override
     public int longestPrompt(ModelSpec model, List<Sampler.Request> requests) {
-        return Math.min(limits.maxPromptTokens(), model.shape().maxPositions() - settings.maxTokens());
+        return limits.longestPrompt(model.shape().maxPositions(), settings.maxTokens());
     }
 
     @Override

@@ -6,6 +6,8 @@ import java.util.TreeMap;
 import org.waggle.common.data.Action;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Outcome;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
@@ -18,6 +20,12 @@ import org.waggle.executor.guard.Guarded;
  * @param about names the episode in messages
  */
 record GuardedEpisode(Guarded<Environment> environment, Episode episode, String about) implements Episode {
+    /** Opens an episode; the last three parameters are those of {@link Environment#open}. */
+    static GuardedEpisode open(
+            Guarded<Environment> environment, String about, Problem problem, Seed group, int sample) {
+        return new GuardedEpisode(environment, call(environment, about, it -> it.open(problem, group, sample)), about);
+    }
+
     /** Calls the environment, within its time limit. */
     static <R> R call(Guarded<Environment> environment, String about, Guarded.Question<Environment, R> call) {
         Guarded.Question<Environment, R> attributed = it -> {

@@ -2,6 +2,7 @@ package org.waggle.executor.episode;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -39,6 +40,21 @@ public record JavaEnvironment(
     @Override
     public boolean takesSourceColumns() {
         return instance(className).takesSourceColumns();
+    }
+
+    @Override
+    public boolean buildsProblems() {
+        return instance(className).buildsProblems();
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return instance(className).rewardNames();
+    }
+
+    @Override
+    public Optional<String> contradiction(int maxTurns) {
+        return instance(className).contradiction(maxTurns);
     }
 
     @Override

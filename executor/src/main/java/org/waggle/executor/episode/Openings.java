@@ -17,9 +17,8 @@ public final class Openings {
      * @throws org.waggle.common.failure.RunException if the environment fails
      */
     public static Chat of(Guarded<Environment> environment, Problem problem, Seed group, int sample) {
-        String about = "opening problem " + problem.id();
-        Episode opened = GuardedEpisode.call(environment, about, it -> it.open(problem, group, sample));
-        try (Episode episode = new GuardedEpisode(environment, opened, about)) {
+        try (Episode episode =
+                GuardedEpisode.open(environment, "opening problem " + problem.id(), problem, group, sample)) {
             return episode.opening();
         }
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.jinja.Template;
 
@@ -70,7 +71,7 @@ record InlineTools(String arguments, String call, String result) {
     private ObjectNode withCalls(ObjectNode message) {
         List<String> calls = new ArrayList<>();
         for (JsonNode each : message.path(ToolCalls.CALLS)) {
-            JsonNode function = ToolCalls.function(each);
+            JsonNode function = Chats.function(each);
             ObjectNode written = message.objectNode()
                     .put(ToolCalls.NAME, function.path(ToolCalls.NAME).asText());
             written.set(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 
 /**
@@ -56,7 +57,7 @@ final class TemplateProbe {
      */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
-        if (ToolCalls.function(probe.chat.path(ToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
+        if (Chats.function(probe.chat.path(ToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
             tool.put(ToolCalls.NAME, probe.marker("the tool definitions (%s)".formatted(REMEDY)));
         }
         if (probe.messages.path(probe.messages.size() - 1) instanceof ObjectNode last
@@ -80,7 +81,7 @@ final class TemplateProbe {
 
     private void markTools(ObjectNode message, int number) {
         for (JsonNode call : message.path(ToolCalls.CALLS)) {
-            ObjectNode function = (ObjectNode) ToolCalls.function(call);
+            ObjectNode function = (ObjectNode) Chats.function(call);
             String part = "the tool call of message " + number;
             function.put(ToolCalls.NAME, marker(part));
             ObjectNode arguments = message.objectNode().put("value", marker(part));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 
@@ -101,17 +102,12 @@ final class ToolCalls {
         List<ObjectNode> functions = new ArrayList<>();
         for (JsonNode message : chat.path(MESSAGES)) {
             for (JsonNode call : message.path(CALLS)) {
-                if (function(call) instanceof ObjectNode function) {
+                if (Chats.function(call) instanceof ObjectNode function) {
                     functions.add(function);
                 }
             }
         }
         return functions;
-    }
-
-    /** Returns the function of a call or definition, with or without OpenAI's wrapper. */
-    static JsonNode function(JsonNode tool) {
-        return tool.hasNonNull(FUNCTION) ? tool.get(FUNCTION) : tool;
     }
 
     /** Whether a message is a tool's result. */
@@ -130,7 +126,7 @@ final class ToolCalls {
                     "Invalid tool_calls of message %d: %s (must be a list)", number, shown(message.get(CALLS)));
         }
         for (JsonNode call : message.path(CALLS)) {
-            JsonNode function = function(call);
+            JsonNode function = Chats.function(call);
             if (!function.path(NAME).isTextual()) {
                 throw RunException.input("Invalid tool call of message %d: %s (must have a name)", number, shown(call));
             }

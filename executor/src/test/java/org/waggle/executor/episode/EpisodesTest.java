@@ -67,7 +67,7 @@ class EpisodesTest {
     private static final String CALL = "<tool_call>\n{\"name\": \"f\", \"arguments\": {}}\n</tool_call>";
     private static final Chat QUESTION = Chats.of(Examples.PROBLEM);
 
-    private EpisodeRecipe limits = EpisodeRecipe.DEFAULT;
+    private EpisodeRecipe limits = new EpisodeRecipe(10, 0, 256, 2048);
     private int maxTokens = 250;
 
     private record BySample(IntFunction<Episode> episodes) implements Environment {

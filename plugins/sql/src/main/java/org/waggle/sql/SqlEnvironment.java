@@ -1,6 +1,7 @@
 package org.waggle.sql;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -54,5 +55,10 @@ public record SqlEnvironment(
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         throw DatabaseKeys.unbound("the environment sql");
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return Optional.of(List.of());
     }
 }

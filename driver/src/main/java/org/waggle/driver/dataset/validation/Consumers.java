@@ -15,7 +15,6 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.executor.reward.external.PythonEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.score.WhereAnswered;
 
@@ -84,7 +83,7 @@ public record Consumers(
                 takesRows || everywhere.stream().anyMatch(Consumers::anyTakesSourceColumns),
                 takesRows || everywhere.stream().anyMatch(TrlReward::isIn),
                 recipe.hasEnvironment() && phases.stream().allMatch(Consumers::usesEnvironment),
-                buildsProblems(recipe.environment()));
+                recipe.environment().buildsProblems());
         // Each node may pair its own task with its own rewards.
         return recipe.nodes().isEmpty() ? all : all.withoutRewards();
     }
@@ -109,12 +108,7 @@ public record Consumers(
                 takeSourceColumns || takesRows,
                 takeTypedRows || takesRows,
                 !(environment instanceof Environment.None),
-                buildsProblems(environment));
-    }
-
-    private static boolean buildsProblems(Environment environment) {
-        return environment instanceof PythonEnvironment python
-                && !python.factory().isEmpty();
+                environment.buildsProblems());
     }
 
     /** For rows that the rewards do not receive as they are. */

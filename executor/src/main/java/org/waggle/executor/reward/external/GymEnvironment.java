@@ -1,6 +1,8 @@
 package org.waggle.executor.reward.external;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
@@ -44,5 +46,10 @@ public record GymEnvironment(
     @Override
     public String toString() {
         return "environment " + factory + PythonCode.origin(file);
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return Optional.of(List.of("reward"));
     }
 }

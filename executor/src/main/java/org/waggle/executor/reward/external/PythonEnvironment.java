@@ -63,4 +63,9 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     default boolean takesSourceColumns() {
         return true;
     }
+
+    @Override
+    default boolean buildsProblems() {
+        return !factory().isEmpty();
+    }
 }

@@ -2,6 +2,7 @@ package org.waggle.executor.reward.external;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
@@ -50,6 +51,15 @@ public record TrlEnvironment(
     @Override
     public ObjectNode settings() {
         return ((ObjectNode) Json.tree(this)).put("type", "trl");
+    }
+
+    @Override
+    public Optional<String> contradiction(int maxTurns) {
+        return maxToolCallingIterations < maxTurns
+                ? Optional.empty()
+                : Optional.of(
+                        "Invalid environment.max-tool-calling-iterations: %d (must be less than episodes.max-turns, %d)"
+                                .formatted(maxToolCallingIterations, maxTurns));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.waggle.agents.maze;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -62,5 +63,10 @@ public record Maze(
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         return new Walk(this, Layout.parse(problem.prompt()), Chats.of(problem), group.at(sample));
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return Optional.of(rewards);
     }
 }

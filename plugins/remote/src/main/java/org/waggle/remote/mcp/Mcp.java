@@ -2,6 +2,7 @@ package org.waggle.remote.mcp;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -67,5 +68,10 @@ public record Mcp(
     @Override
     public boolean hasTimeLimit() {
         return false;
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return Optional.of(List.of());
     }
 }

@@ -16,7 +16,7 @@ import org.waggle.common.storage.Json;
 /** Converts turns to OpenEnv's actions, and its responses to outcomes. */
 record Messages(OpenEnv settings) {
     private static final String DATA = "data";
-    private static final String REWARD = "reward";
+    static final String REWARD = "reward";
 
     /** Returns the action for a turn's text; empty if it should be a JSON object and is not. */
     Optional<ObjectNode> action(String text) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -109,5 +110,10 @@ public record OpenEnv(
     @Override
     public boolean takesSourceColumns() {
         return !resetColumns.isEmpty();
+    }
+
+    @Override
+    public Optional<List<String>> rewardNames() {
+        return Optional.of(List.of(Messages.REWARD));
     }
 }
