@@ -147,7 +147,7 @@ class SqlIT {
                 .contains("Cannot copy table shop.huge: it has more than 1,000,000 rows");
         assertThat(run("train", validRecipe(), run, "--set=environment.tables=[shop.absent]")
                         .err())
-                .contains("Cannot read table shop.absent: ")
+                .contains("Cannot read table shop.absent: ", "spark.sql.catalogImplementation=hive")
                 .doesNotContain("\tat ");
         assertThat(folder.resolve("run/recipe.yaml")).doesNotExist();
     }

@@ -15,8 +15,9 @@ record AllCutOff() implements Hint {
     public Optional<String> seenIn(Recent recent) {
         boolean isAllCut = recent.nowIs("completions/clipped_ratio", share -> share >= 1);
         if (isAllCut && recent.nowIs("episodes/turns", turns -> turns > 0)) {
-            return Optional.of("every episode is cut off; raise the limit that end_reason names in the view turns, or"
-                    + " episodes.max-turn-tokens");
+            return Optional.of("every episode is cut off; see end_reason in the view turns, and raise max-tokens,"
+                    + " episodes.max-turns, episodes.max-turn-tokens or, for truncated, the environment's own"
+                    + " limit (such as max_tool_calling_iterations)");
         }
         return isAllCut
                 ? Optional.of("every completion is truncated at max-tokens; raise max-tokens, or run more SFT so that"

@@ -42,6 +42,14 @@ class JdbcDatabaseTest {
     }
 
     @Test
+    void theSchemaQuotesReservedWords(@TempDir Path folder) throws SQLException {
+        String url = "jdbc:duckdb:" + folder.resolve("words.duckdb");
+        Shop.execute(url, "CREATE TABLE orders(\"Order\" INTEGER, \"at\" DATE, name VARCHAR)");
+
+        assertThat(at(url).schemas()).isEqualTo("orders(\"Order\" INTEGER, \"at\" DATE, name VARCHAR)");
+    }
+
+    @Test
     void aConnectionFailureIsNoWrongAnswerAndShowsNoSecret(@TempDir Path folder) {
         Database unknown = at("jdbc:unknown:db;PWD=hunter22");
         assertThatThrownBy(() -> unknown.query("SELECT 1"))

@@ -21,6 +21,8 @@ import org.waggle.driver.dataset.source.ReadFailure;
 
 /** The Parquet copy of one table, in a subfolder of {@code parent}. Its id is written last and commits it. */
 record TableCopy(Storage storage, TableSource source, Path parent) {
+    private static final String CATALOG = "spark.sql.catalogImplementation";
+
     private Path folder() {
         return new Path(
                 parent, UUID.nameUUIDFromBytes(source.text().getBytes(UTF_8)).toString());
@@ -58,8 +60,13 @@ record TableCopy(Storage storage, TableSource source, Path parent) {
             throw e;
         } catch (Exception e) {
             // Scala does not declare its checked exceptions.
+            boolean lacksMetastore = String.valueOf(e.getMessage()).contains("TABLE_OR_VIEW_NOT_FOUND")
+                    && !spark.sparkContext().getConf().get(CATALOG, "").equals("hive");
+            String advice = lacksMetastore ? " (a Hive metastore needs --conf %s=hive)".formatted(CATALOG) : "";
             throw new RunException(
-                    FailureKind.INPUT, "Cannot read table %s: %s".formatted(source.text(), ReadFailure.said(e)), e);
+                    FailureKind.INPUT,
+                    "Cannot read table %s: %s%s".formatted(source.text(), ReadFailure.said(e), advice),
+                    e);
         }
         storage.replace(idFile(), UUID.randomUUID().toString().getBytes(UTF_8));
     }

@@ -1,15 +1,30 @@
 package org.waggle.sql.database;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Quotes names and strings. */
 final class Quoting {
+    /** DuckDB's reserved words, which include most of those of other databases. */
+    private static final Set<String> RESERVED = Set.of("""
+        all analyse analyze and anti any array as asc asof asymmetric at authorization binary both by case cast
+        check collate collation column columns concurrently constraint create cross default deferrable desc
+        describe distinct do else end except false fetch for foreign freeze from full generated glob group
+        having ilike in initially inner intersect into is isnull join lambda lateral leading left like limit map
+        natural not notnull null offset on only or order outer overlaps pivot pivot_longer pivot_wider placing
+        positional primary qualify references returning right select semi show similar some struct summarize
+        symmetric table tablesample then to trailing true try_cast tuple union unique unpack unpivot using
+        variadic verbose when where window with\
+        """.split("\\s"));
+
     private Quoting() {}
 
     /** Returns a name, in quotes unless it is a plain word or the database has no quotes. */
     static String shown(String name, String quote) {
-        return name.matches("[A-Za-z_]\\w*") || quote.isBlank() ? name : quoted(name, quote);
+        boolean isPlain = name.matches("[A-Za-z_]\\w*") && !RESERVED.contains(name.toLowerCase(Locale.ROOT));
+        return isPlain || quote.isBlank() ? name : quoted(name, quote);
     }
 
     /** Returns a qualified name for DuckDB, with every part in quotes. */
