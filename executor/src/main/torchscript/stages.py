@@ -1,6 +1,6 @@
 """The forward and backward pass of any architecture, with one autograd graph per stage: embed, each layer, finish."""
 
-from typing import Dict, List, NamedTuple, Optional, Tuple
+from typing import List, Optional, Tuple
 
 import torch
 from torch import Tensor
@@ -9,15 +9,7 @@ from architecture import embed, finish, layer
 from batch import Batch, packed_rows
 from blocks import attention_of
 from blockwise import blockwise_backward
-from tape import Net, Trained, Use, is_attention, pull_back, setting, use_kinds, with_tape
-
-
-class Graph(NamedTuple):
-    """What the backward pass needs of one stage."""
-
-    x: Tensor
-    out: Tensor
-    tape: List[Use]
+from tape import Graph, Net, Trained, Use, is_attention, pop_graph, pull_back, push_graph, setting, weight_indices, with_tape
 
 
 def stage_count(net: Net) -> int:
@@ -49,7 +41,7 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
 
     That is each stage's graph or, with autograd disabled, only its input (gradient checkpointing).
     """
-    indices = {name: i for (i, name) in enumerate(sorted(net.weights.keys()))}
+    indices = weight_indices(net.weights)
     saved: List[Tensor] = []
     x = torch.empty([0])
     for stage in range(stage_count(net)):
@@ -100,24 +92,3 @@ def optional_sum(a: Optional[Tensor], b: Optional[Tensor]) -> Optional[Tensor]:
     if a is None:
         return b
     return a if b is None else a + b
-
-
-def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> None:
-    """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
-    codes: List[int] = []
-    for use in graph.tape:
-        saved.extend([use.x, use.leaf])
-        codes.extend([use_kinds().index(use.kind), int(use.name) if is_attention(use.kind) else indices[use.name]])
-    saved.extend([graph.x, graph.out, torch.tensor(codes)])
-
-
-def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
-    table, out, x = saved.pop(), saved.pop(), saved.pop()
-    codes: List[int] = table.long().tolist()
-    tape: List[Use] = []
-    while len(codes) > 0:
-        index, kind = codes.pop(), use_kinds()[codes.pop()]
-        leaf = saved.pop()
-        tape.append(Use(kind, str(index) if is_attention(kind) else names[index], saved.pop(), leaf))
-    tape.reverse()
-    return Graph(x, out, tape)

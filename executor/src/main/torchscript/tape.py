@@ -33,6 +33,14 @@ class Net(NamedTuple):
     tape: Optional[List[Use]]  # None unless a backward pass follows
 
 
+class Graph(NamedTuple):
+    """What the backward pass needs of one forward pass, or of one stage of it."""
+
+    x: Tensor
+    out: Tensor
+    tape: List[Use]
+
+
 class Trained(NamedTuple):
     """Where a backward pass adds its results."""
 
@@ -171,3 +179,28 @@ def sibling(use: Use, suffix: str) -> str:
 
 def as_matrix(x: Tensor) -> Tensor:
     return x.reshape(-1, x.size(-1))
+
+
+def weight_indices(weights: Dict[str, Tensor]) -> Dict[str, int]:
+    return {name: i for (i, name) in enumerate(sorted(weights.keys()))}
+
+
+def push_graph(saved: List[Tensor], graph: Graph, indices: Dict[str, int]) -> None:
+    """Only tensors can pass through Java between the two passes, so kinds and names become indices."""
+    codes: List[int] = []
+    for use in graph.tape:
+        saved.extend([use.x, use.leaf])
+        codes.extend([use_kinds().index(use.kind), int(use.name) if is_attention(use.kind) else indices[use.name]])
+    saved.extend([graph.x, graph.out, torch.tensor(codes)])
+
+
+def pop_graph(saved: List[Tensor], names: List[str]) -> Graph:
+    table, out, x = saved.pop(), saved.pop(), saved.pop()
+    codes: List[int] = table.long().tolist()
+    tape: List[Use] = []
+    while len(codes) > 0:
+        index, kind = codes.pop(), use_kinds()[codes.pop()]
+        leaf = saved.pop()
+        tape.append(Use(kind, str(index) if is_attention(kind) else names[index], saved.pop(), leaf))
+    tape.reverse()
+    return Graph(x, out, tape)

@@ -25,7 +25,9 @@ public record Weight(String name, List<Integer> shape, Role role) implements Ser
         /** Part of a value or classification head, which LoRA trains in full. */
         CLASSIFIER,
         /** A bias, or a tensor for {@code param}. */
-        OTHER
+        OTHER,
+        /** A constant that is stored with the weights, and gets neither a gradient nor weight decay. */
+        BUFFER
     }
 
     /** Validates the shape. */

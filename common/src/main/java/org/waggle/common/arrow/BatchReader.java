@@ -18,6 +18,7 @@ import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.ListVector;
@@ -25,6 +26,7 @@ import org.apache.arrow.vector.complex.MapVector;
 import org.apache.arrow.vector.complex.StructVector;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
 import org.apache.arrow.vector.util.ByteArrayReadableSeekableByteChannel;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
@@ -164,6 +166,16 @@ final class BatchReader implements Columns {
         StructVector entries = (StructVector) map.getDataVector();
         String[] values = texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), entries.getValueCount());
         return maps(map, entries, place -> values[place]);
+    }
+
+    List<Map<String, Attachment>> attachments() {
+        StructVector typed =
+                (StructVector) vector("media_types", MapVector.class).getDataVector();
+        String[] types = texts((VarCharVector) typed.getChild(MapVector.VALUE_NAME), typed.getValueCount());
+        MapVector map = vector("attachments", MapVector.class);
+        StructVector entries = (StructVector) map.getDataVector();
+        VarBinaryVector contents = (VarBinaryVector) entries.getChild(MapVector.VALUE_NAME);
+        return maps(map, entries, place -> new Attachment(types[place], contents.get(place)));
     }
 
     List<Map<String, Double>> scoreMaps(String name) {

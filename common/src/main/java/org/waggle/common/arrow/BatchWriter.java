@@ -17,6 +17,7 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.ListVector;
@@ -28,6 +29,7 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.waggle.common.data.Attachment;
 
 /** Turns a list of rows into a batch, one column after the other. Close it, also after a failure. */
 final class BatchWriter<R> implements AutoCloseable {
@@ -115,6 +117,21 @@ final class BatchWriter<R> implements AutoCloseable {
         List<Map<String, String>> maps = column(value);
         StructVector entries = addMap(name, maps, field(MapVector.VALUE_NAME, ArrowType.Utf8.INSTANCE));
         Ragged.texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), values(maps));
+        return this;
+    }
+
+    /** Two columns: maps from names to bytes, and from the same names to media types. */
+    BatchWriter<R> attachments(Function<R, Map<String, Attachment>> value) {
+        List<Map<String, Attachment>> maps = column(value);
+        List<Attachment> all = values(maps);
+        StructVector types = addMap("media_types", maps, field(MapVector.VALUE_NAME, ArrowType.Utf8.INSTANCE));
+        Ragged.texts(
+                (VarCharVector) types.getChild(MapVector.VALUE_NAME),
+                all.stream().map(Attachment::mediaType).toList());
+        StructVector contents = addMap("attachments", maps, field(MapVector.VALUE_NAME, ArrowType.Binary.INSTANCE));
+        Ragged.bytes(
+                (VarBinaryVector) contents.getChild(MapVector.VALUE_NAME),
+                all.stream().map(Attachment::bytes).toList());
         return this;
     }
 

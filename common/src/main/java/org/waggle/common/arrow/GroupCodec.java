@@ -6,7 +6,7 @@ import org.waggle.common.data.Group;
 
 /** Groups as Arrow, one row for each completion; order and every bit of every number are kept. */
 public final class GroupCodec {
-    private static final BatchSchema SCHEMA = new BatchSchema("groups", 2);
+    private static final BatchSchema SCHEMA = new BatchSchema("groups", 3);
 
     private GroupCodec() {}
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
@@ -102,7 +103,8 @@ final class GroupColumns {
                 .ints("parent", row -> row.completion().origin().parent())
                 .ints("branch", row -> row.completion().origin().branch())
                 .ints("round", row -> row.completion().origin().round())
-                .textMaps("extra", row -> row.completion().extra());
+                .textMaps("extra", row -> row.completion().extra())
+                .attachments(row -> row.completion().attachments());
     }
 
     static List<Group> read(BatchReader reader) {
@@ -180,6 +182,7 @@ final class GroupColumns {
         String[] stops = reader.texts("stop_reason");
         Origin[] origins = origins(reader);
         List<Map<String, String>> extra = reader.textMaps("extra");
+        List<Map<String, Attachment>> attachments = reader.attachments();
         List<Completion> completions = new ArrayList<>(reader.rows());
         for (int row = 0; row < reader.rows(); row++) {
             completions.add(new Completion(
@@ -189,7 +192,8 @@ final class GroupColumns {
                     traces[row],
                     StopReason.valueOf(stops[row]),
                     origins[row],
-                    extra.get(row)));
+                    extra.get(row),
+                    attachments.get(row)));
         }
         return completions;
     }

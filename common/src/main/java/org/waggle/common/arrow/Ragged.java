@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseFixedWidthVector;
+import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
@@ -60,11 +61,15 @@ final class Ragged {
     }
 
     static void texts(VarCharVector vector, List<String> rows) {
-        List<byte[]> encoded =
-                rows.stream().map(row -> row.getBytes(StandardCharsets.UTF_8)).toList();
-        vector.allocateNew(encoded.stream().mapToLong(row -> row.length).sum(), rows.size());
+        bytes(
+                vector,
+                rows.stream().map(row -> row.getBytes(StandardCharsets.UTF_8)).toList());
+    }
+
+    static void bytes(BaseVariableWidthVector vector, List<byte[]> rows) {
+        vector.allocateNew(rows.stream().mapToLong(row -> row.length).sum(), rows.size());
         for (int row = 0; row < rows.size(); row++) {
-            vector.set(row, encoded.get(row));
+            vector.set(row, rows.get(row));
         }
         vector.setValueCount(rows.size());
     }

@@ -14,7 +14,7 @@ import org.waggle.common.data.Scores;
 
 /** Scored groups as Arrow: the columns of a group, the composed reward, and each channel by its name. */
 public final class ScoredGroupCodec {
-    private static final BatchSchema SCHEMA = new BatchSchema("scored groups", 2);
+    private static final BatchSchema SCHEMA = new BatchSchema("scored groups", 3);
 
     private ScoredGroupCodec() {}
 

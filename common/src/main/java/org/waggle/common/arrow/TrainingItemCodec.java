@@ -3,6 +3,8 @@ package org.waggle.common.arrow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
@@ -13,7 +15,7 @@ import org.waggle.common.data.ValueTargets;
  * on each of its rows; a prompt that equals the one before it is left out, since items of one group follow each other.
  */
 public final class TrainingItemCodec {
-    private static final BatchSchema SCHEMA = new BatchSchema("training items", 2);
+    private static final BatchSchema SCHEMA = new BatchSchema("training items", 3);
     private static final int[] SAME_PROMPT = {};
     private static final TrainingSequence NO_SEQUENCE =
             new TrainingSequence(SAME_PROMPT, new int[0], new float[0], new float[0], new boolean[0]);
@@ -39,6 +41,7 @@ public final class TrainingItemCodec {
                     .bitLists("trained", row -> row.sequence().trained())
                     .floatLists("old_values", row -> row.sequence().critic().old())
                     .floatLists("returns", row -> row.sequence().critic().returns())
+                    .attachments(row -> row.sequence().attachments())
                     .batch();
         }
     }
@@ -100,6 +103,7 @@ public final class TrainingItemCodec {
         boolean[][] trained = reader.bitLists("trained");
         float[][] oldValues = reader.floatLists("old_values");
         float[][] returns = reader.floatLists("returns");
+        List<Map<String, Attachment>> attachments = reader.attachments();
         List<TrainingSequence> sequences = new ArrayList<>(reader.rows());
         int[] prompt = SAME_PROMPT;
         for (int row = 0; row < reader.rows(); row++) {
@@ -110,7 +114,8 @@ public final class TrainingItemCodec {
                     oldLogp[row],
                     advantages[row],
                     trained[row],
-                    new ValueTargets(oldValues[row], returns[row])));
+                    new ValueTargets(oldValues[row], returns[row]),
+                    attachments.get(row)));
         }
         return sequences;
     }

@@ -18,7 +18,7 @@ public enum Choice {
     /** Which rows of a dataset are held out. */
     HELD_OUT("a folder's validation split, else its test split, else 0.05"),
     /** How a model is given prompts. */
-    PROMPTS("chat if the model has a chat template, else plain"),
+    PROMPTS("chat if the model has a chat template, a diffusion checkpoint's own guidance, else plain"),
     /** Modules that LoRA adapts. */
     LORA_TARGETS(
             "the model's linear layers except heads and routers; for query-value, its query and value projections"),

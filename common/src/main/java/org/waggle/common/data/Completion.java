@@ -3,6 +3,7 @@ package org.waggle.common.data;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param origin where in a tree of samples it began
  * @param extra free columns of a sampler, {@link #OPENED} and {@link #GRADIENT_NORM}, by name and in the order of the
  *     names
+ * @param attachments what a model generates besides text, by name; see {@link Attachment#OUTPUT}
  */
 public record Completion(
         int sample,
@@ -27,7 +29,8 @@ public record Completion(
         TokenTrace trace,
         StopReason stop,
         Origin origin,
-        Map<String, String> extra) {
+        Map<String, String> extra,
+        Map<String, Attachment> attachments) {
     /**
      * Name in {@code extra} of the tags that the prompt ends with, such as {@code <think>}: the chat templates of
      * models that reason open them, so the completion only closes them. Absent where the prompt ends otherwise.
@@ -61,22 +64,45 @@ public record Completion(
     /** Copies {@code extra} in the order of its names, and checks that the trace is as long as the tokens. */
     public Completion {
         extra = Collections.unmodifiableMap(new TreeMap<>(extra));
+        attachments = attachments.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(attachments));
         if (trace.length() != tokens.length) {
             throw new IllegalArgumentException(
                     "Invalid trace: %d tokens (must be %d)".formatted(trace.length(), tokens.length));
         }
     }
 
+    /** A completion that is only text. */
+    public Completion(
+            int sample,
+            int[] tokens,
+            String text,
+            TokenTrace trace,
+            StopReason stop,
+            Origin origin,
+            Map<String, String> extra) {
+        this(sample, tokens, text, trace, stop, origin, extra, Map.of());
+    }
+
+    /** Returns what the model generated, unless that is text. */
+    public Optional<Attachment> output() {
+        return Optional.ofNullable(attachments.get(Attachment.OUTPUT));
+    }
+
+    /** Returns this completion at another index and origin in its group. */
+    public Completion as(int index, Origin other) {
+        return new Completion(index, tokens, text, trace, stop, other, extra, attachments);
+    }
+
     /** The same with another column in {@code extra}. */
     public Completion with(String name, String value) {
         Map<String, String> more = new TreeMap<>(extra);
         more.put(name, value);
-        return new Completion(sample, tokens, text, trace, stop, origin, more);
+        return new Completion(sample, tokens, text, trace, stop, origin, more, attachments);
     }
 
     /** The same with another trace. */
     public Completion with(TokenTrace other) {
-        return new Completion(sample, tokens, text, other, stop, origin, extra);
+        return new Completion(sample, tokens, text, other, stop, origin, extra, attachments);
     }
 
     /** Returns this completion with untrained tokens in front of it. */
@@ -88,7 +114,7 @@ public record Completion(
             System.arraycopy(trace.values(), 0, values, prefix.length, trace.values().length);
             longer = longer.with(values);
         }
-        return new Completion(sample, all, text, longer, stop, origin, extra);
+        return new Completion(sample, all, text, longer, stop, origin, extra, attachments);
     }
 
     /** Number of tokens, including an episode's observations. */

@@ -76,4 +76,11 @@ public record Group(
     public Group with(List<Completion> others) {
         return with(promptTokens, others);
     }
+
+    /** Returns the bytes of all its attachments. */
+    public long attachedBytes() {
+        return completions.stream()
+                .mapToLong(completion -> Attachment.size(completion.attachments()))
+                .sum();
+    }
 }

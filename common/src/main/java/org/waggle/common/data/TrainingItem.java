@@ -28,4 +28,11 @@ public record TrainingItem(
     public int trainedTokens() {
         return sequences.stream().mapToInt(TrainingSequence::trainedTokens).sum();
     }
+
+    /** Returns the bytes of all its attachments. */
+    public long attachedBytes() {
+        return sequences.stream()
+                .mapToLong(sequence -> Attachment.size(sequence.attachments()))
+                .sum();
+    }
 }

@@ -1,5 +1,7 @@
 package org.waggle.common.data;
 
+import java.util.Map;
+
 /**
  * One sequence of a training item: a prompt, its completion, and what the loss needs of each completion token.
  *
@@ -9,9 +11,27 @@ package org.waggle.common.data;
  * @param advantage advantage of each token, [tokens]
  * @param trained true where the token counts in the loss, [tokens]
  * @param critic what a critic learns of it; {@link ValueTargets#NONE} without one
+ * @param attachments what the policy needs besides tokens to score it, by name
  */
 public record TrainingSequence(
-        int[] promptTokens, int[] tokens, float[] oldLogp, float[] advantage, boolean[] trained, ValueTargets critic) {
+        int[] promptTokens,
+        int[] tokens,
+        float[] oldLogp,
+        float[] advantage,
+        boolean[] trained,
+        ValueTargets critic,
+        Map<String, Attachment> attachments) {
+    /** A sequence of text. */
+    public TrainingSequence(
+            int[] promptTokens,
+            int[] tokens,
+            float[] oldLogp,
+            float[] advantage,
+            boolean[] trained,
+            ValueTargets critic) {
+        this(promptTokens, tokens, oldLogp, advantage, trained, critic, Map.of());
+    }
+
     /** A sequence that no critic learns of. */
     public TrainingSequence(int[] promptTokens, int[] tokens, float[] oldLogp, float[] advantage, boolean[] trained) {
         this(promptTokens, tokens, oldLogp, advantage, trained, ValueTargets.NONE);

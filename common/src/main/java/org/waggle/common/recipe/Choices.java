@@ -35,7 +35,12 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
             case PROMPTS ->
-                path(key).map(path -> plain(around.checkpoint(path).hasChatTemplate() ? "chat" : "plain", key));
+                path(key)
+                        .map(path -> around.guidance(path)
+                                .flatMap(saved -> YamlPath.child(
+                                        RecipeReader.parsed(path, StoredPrompts.write(saved)), "prompts"))
+                                .orElseGet(() ->
+                                        plain(around.checkpoint(path).hasChatTemplate() ? "chat" : "plain", key)));
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesOfAnExecutor(), key));
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesOfAnExecutor()), key));

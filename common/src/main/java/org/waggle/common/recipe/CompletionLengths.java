@@ -34,27 +34,28 @@ record CompletionLengths(Choices recipe, Optional<YamlNode> requested) {
         if (!length.place().equals("default of " + KEY)) {
             return length;
         }
-        int half = Math.max(1, contextLength().orElse(Integer.MAX_VALUE) / 2);
-        if ((Integer) ScalarReader.read(int.class, length, path) <= half) {
+        int cap = Math.max(1, defaultTokens().orElse(Integer.MAX_VALUE));
+        if ((Integer) ScalarReader.read(int.class, length, path) <= cap) {
             return length;
         }
-        recipe.around().decided(path, String.valueOf(half), "half the model's context length");
-        return new YamlNode.Scalar(String.valueOf(half), false, "auto of " + path);
+        recipe.around().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
+        return new YamlNode.Scalar(String.valueOf(cap), false, "auto of " + path);
     }
 
     /** The shortest among the recipe's models. */
-    private OptionalInt contextLength() {
+    private OptionalInt defaultTokens() {
         return recipe.names("models").stream()
-                .flatMapToInt(name -> contextLength("models." + name))
+                .flatMapToInt(name -> defaultTokens("models." + name))
                 .min();
     }
 
-    private IntStream contextLength(String model) {
+    private IntStream defaultTokens(String model) {
         String positions = model + ".max-positions";
         return recipe
                 .at(model + ".path")
-                .map(path -> recipe.around().checkpoint(path).contextLength())
-                .or(() -> recipe.node(positions).map(node -> (Integer) ScalarReader.read(int.class, node, positions)))
+                .map(path -> recipe.around().checkpoint(path).defaultTokens())
+                .or(() ->
+                        recipe.node(positions).map(node -> (Integer) ScalarReader.read(int.class, node, positions) / 2))
                 .stream()
                 .mapToInt(Integer::intValue);
     }

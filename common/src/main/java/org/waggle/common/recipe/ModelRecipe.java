@@ -142,6 +142,21 @@ public sealed interface ModelRecipe extends Serializable {
         }
     }
 
+    /** The architecture of a folder, without its weights. */
+    @Doc("A diffusion model with random weights, built from the configuration files of a diffusers folder.")
+    record FromConfig(
+            @Doc("Folder with model_index.json and its components' configurations; weights are not read.")
+            String path,
+
+            @Default("plain") @Doc("Classifier-free guidance.")
+            PromptRecipe prompts)
+            implements ModelRecipe {
+        /** Validates the path. */
+        public FromConfig {
+            Check.that(!path.isBlank(), "path", "''", "must be a model folder");
+        }
+    }
+
     /**
      * Another model of the recipe, trained apart from it. Everything but its weights is as {@link Recipe#model} says.
      *

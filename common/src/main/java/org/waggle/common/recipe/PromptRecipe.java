@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
+import org.waggle.common.failure.Check;
 
 /** How a model is given the prompts of a task that are plain text; problems that are chats are always given as such. */
 public sealed interface PromptRecipe extends Serializable {
@@ -26,8 +27,8 @@ public sealed interface PromptRecipe extends Serializable {
 
             @Later
             @Default("template")
-            @Doc(
-                    "How tool definitions, calls and results are rendered: by the chat template, or as message text for a template without tool support.")
+            @Doc("How tool definitions, calls and results are rendered: by the chat template, or as message text"
+                    + " for a template without tool support.")
             ToolFormat toolFormat)
             implements PromptRecipe {
         /** Copies the variables in the order of their names. */
@@ -38,6 +39,22 @@ public sealed interface PromptRecipe extends Serializable {
         /** Leaves tools to the chat template. */
         public Chat(String system, Map<String, String> variables) {
             this(system, variables, ToolFormat.TEMPLATE);
+        }
+    }
+
+    /** Classifier-free guidance (arXiv:2207.12598): negative + scale × (prompt - negative), of the two predictions. */
+    @Doc("Classifier-free guidance for a text-to-image model. With plain prompts, the pipeline's default scale"
+            + " applies.")
+    record Guided(
+            @Doc("Guidance scale, >= 1; 1 disables guidance.")
+            double scale,
+
+            @Default("''") @Doc("The prompt to guide away from.")
+            String negativePrompt)
+            implements PromptRecipe {
+        /** Validates the scale. */
+        public Guided {
+            Check.that(scale >= 1 && Double.isFinite(scale), "scale", scale, "must be >= 1");
         }
     }
 }

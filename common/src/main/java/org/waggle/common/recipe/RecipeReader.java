@@ -13,6 +13,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
 
 /**
@@ -213,6 +214,15 @@ public final class RecipeReader {
         }
         Reward reward = (Reward) records.read(Reward.class, complete(Reward.class, root), "");
         return RewardRecipe.of(schema.name(Reward.class, reward.getClass()), reward);
+    }
+
+    /**
+     * Reads a sampler: its name, or a map with its type and keys.
+     *
+     * @param source name of the text, for messages
+     */
+    public Sampler sampler(String source, String yamlText) {
+        return (Sampler) records.read(Sampler.class, complete(Sampler.class, parsed(source, yamlText)), "");
     }
 
     /**

@@ -36,9 +36,14 @@ final class RecipeSchema {
             Map.entry(
                     ModelRecipe.class,
                     Map.of(
-                            "random-llama", ModelRecipe.RandomLlama.class,
-                            "pretrained", ModelRecipe.Pretrained.class,
-                            "copy", ModelRecipe.Copy.class)),
+                            "random-llama",
+                            ModelRecipe.RandomLlama.class,
+                            "pretrained",
+                            ModelRecipe.Pretrained.class,
+                            "from-config",
+                            ModelRecipe.FromConfig.class,
+                            "copy",
+                            ModelRecipe.Copy.class)),
             Map.entry(
                     ReferenceRecipe.class,
                     Map.of(
@@ -63,7 +68,15 @@ final class RecipeSchema {
                     Map.of("local", RolloutsRecipe.Local.class, "vllm", RolloutsRecipe.Vllm.class)),
             Map.entry(Environment.class, Map.of("none", Environment.None.class)),
             Map.entry(ExchangeRecipe.class, Map.of("none", ExchangeRecipe.None.class)),
-            Map.entry(PromptRecipe.class, Map.of("plain", PromptRecipe.Plain.class, "chat", PromptRecipe.Chat.class)));
+            Map.entry(
+                    PromptRecipe.class,
+                    Map.of(
+                            "plain",
+                            PromptRecipe.Plain.class,
+                            "chat",
+                            PromptRecipe.Chat.class,
+                            "guided",
+                            PromptRecipe.Guided.class)));
 
     private final ComponentRegistry registry;
 

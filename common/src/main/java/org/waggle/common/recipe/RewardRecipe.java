@@ -1,13 +1,17 @@
 package org.waggle.common.recipe;
 
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.StepContext;
 
 /** The part of a recipe that judges completions, by itself: what {@code waggle reward} tries. */
 @Doc("Reward functions and how they are combined.")
@@ -29,10 +33,19 @@ public record RewardRecipe(
 
     /** One channel that is the reward. */
     static RewardRecipe of(String channel, Reward reward) {
-        return new RewardRecipe(
-                Map.of(channel, reward),
-                (group, channels, context) ->
-                        channels.values().iterator().next().values());
+        return new RewardRecipe(Map.of(channel, reward), new OnlyChannel());
+    }
+
+    private record OnlyChannel() implements Composer {
+        @Override
+        public double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context) {
+            return channels.values().iterator().next().values();
+        }
+
+        @Override
+        public OptionalDouble linearWeight(String channel) {
+            return OptionalDouble.of(1);
+        }
     }
 
     /** The channels in the order of their names. */

@@ -2,6 +2,7 @@ package org.waggle.common.recipe;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What a short recipe leaves to the place where it runs, and to the files that it names. */
 public interface Surroundings {
@@ -21,7 +22,7 @@ public interface Surroundings {
      * @param hasChatTemplate whether it can be asked as a chat
      * @param hiddenSize width of its residual stream
      * @param isAdapter whether the folder holds an adapter; the numbers are then those of its base
-     * @param contextLength longest sequence in tokens
+     * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or the usual steps
      * @param linearLayers names of the modules that LoRA adapts by default
      * @param queryValueLayers names of its query and value projections
      */
@@ -30,7 +31,7 @@ public interface Surroundings {
             boolean hasChatTemplate,
             int hiddenSize,
             boolean isAdapter,
-            int contextLength,
+            int defaultTokens,
             List<String> linearLayers,
             List<String> queryValueLayers) {}
 
@@ -39,6 +40,11 @@ public interface Surroundings {
 
     /** The model in a folder. */
     Checkpoint checkpoint(String folder);
+
+    /** Returns the guidance that the diffusion model in a folder was trained with, unless it was the default. */
+    default Optional<PromptRecipe> guidance(String folder) {
+        return Optional.empty();
+    }
 
     /** Returns a model's name as a run stores it: a hub id with its commit. */
     default String pinned(String model) {

@@ -94,19 +94,19 @@ record TrainingChoices(Choices recipe, Undecided key) {
     }
 
     String klCoefficient() {
-        boolean isLearned = rewardKinds().anyMatch(kind -> kind != Reward.Kind.RULE);
+        boolean isLearned = rewardKinds().anyMatch(Reward.Kind::isLearned);
         return isLearned && !isType(phase() + ".reference", "none") ? "0.05" : "0";
     }
 
     String minReward() {
-        return rewardKinds().anyMatch(Reward.Kind.LEARNED_SCORE::equals) ? "-1e300" : "1";
+        return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
     }
 
     /** Any threshold but 0 was chosen for the reward's own scale. */
     String relativeThreshold() {
         boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
                 && value.text().equals("0");
-        return String.valueOf(isZero && rewardKinds().anyMatch(Reward.Kind.LEARNED_SCORE::equals));
+        return String.valueOf(isZero && rewardKinds().anyMatch(Reward.Kind::isScore));
     }
 
     /** Returns the nearest verdict form that the recipe states. */

@@ -11,4 +11,12 @@ import java.io.Serializable;
  * function of its arguments: random draws come from the {@link org.waggle.common.data.Seed} that it is handed, mostly
  * in a {@link StepContext}.
  */
-public interface Component extends Serializable {}
+public interface Component extends Serializable {
+    /**
+     * Returns whether it works with a model whose outputs have a media type, such as {@code text/plain} or
+     * {@code image/png}.
+     */
+    default boolean supports(String mediaType) {
+        return true;
+    }
+}

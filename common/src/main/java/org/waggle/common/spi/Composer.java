@@ -1,6 +1,7 @@
 package org.waggle.common.spi;
 
 import java.util.Collection;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
@@ -36,5 +37,10 @@ public interface Composer extends Component {
     /** False if the channel has no effect on the composed reward, and is only logged. */
     default boolean uses(String channel) {
         return true;
+    }
+
+    /** Returns a channel's weight if the composed reward is a weighted sum. */
+    default OptionalDouble linearWeight(String channel) {
+        return OptionalDouble.empty();
     }
 }

@@ -3,6 +3,7 @@ package org.waggle.common.spi;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
@@ -60,5 +61,11 @@ public interface Evaluator extends Component {
     /** Returns whether a positive metric, such as a perplexity, is averaged geometrically over problems. */
     default boolean usesGeometricMean(String metric) {
         return false;
+    }
+
+    /** Supports only text, unless overridden. */
+    @Override
+    default boolean supports(String mediaType) {
+        return mediaType.equals(Attachment.TEXT);
     }
 }

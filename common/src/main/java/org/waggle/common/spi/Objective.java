@@ -23,6 +23,11 @@ public interface Objective extends Component {
         return 0;
     }
 
+    /** Returns whether its {@link #values} come from a trained head; a diffusion policy computes its own. */
+    default boolean trainsValueHead() {
+        return values() > 0;
+    }
+
     /** True if the single value of its critic has a bias, which starts at the first batch's mean reward. */
     default boolean valueBias() {
         return false;
@@ -38,7 +43,7 @@ public interface Objective extends Component {
      * objective reads both: the model that writes then also says what it expects.
      */
     default boolean trainsWriter() {
-        return values() == 0;
+        return !trainsValueHead();
     }
 
     /** True if it reads {@link TokenArrays#refLogp}, so that a reference policy must be there. */

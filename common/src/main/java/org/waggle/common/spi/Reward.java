@@ -2,6 +2,7 @@ package org.waggle.common.spi;
 
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
@@ -20,7 +21,19 @@ public interface Reward extends Component {
         /** A model that passes (1) or fails (0) a completion. */
         LEARNED_VERDICT,
         /** A model that scores on a scale with no value for "correct". */
-        LEARNED_SCORE
+        LEARNED_SCORE,
+        /** A rule that scores on a scale with no value for "correct". */
+        RULE_SCORE;
+
+        /** Returns whether a model gives the scores. */
+        public boolean isLearned() {
+            return this == LEARNED_VERDICT || this == LEARNED_SCORE;
+        }
+
+        /** Returns whether the scale has no value for "correct". */
+        public boolean isScore() {
+            return this == LEARNED_SCORE || this == RULE_SCORE;
+        }
     }
 
     /** Returns where its scores come from. */
@@ -87,5 +100,11 @@ public interface Reward extends Component {
      */
     default boolean judgesAlone() {
         return false;
+    }
+
+    /** Supports only text, unless overridden. */
+    @Override
+    default boolean supports(String mediaType) {
+        return mediaType.equals(Attachment.TEXT);
     }
 }

@@ -1,6 +1,7 @@
 package org.waggle.common.spi;
 
 import java.util.List;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
@@ -20,6 +21,9 @@ public interface Sampler extends Component {
      */
     record Request(Problem problem, int[] prompt, int firstSample, int samples, Seed seed, int round) {}
 
+    /** A reward channel with its weight in the composed reward. */
+    record WeightedReward(String name, Reward reward, double weight) {}
+
     /** What a sampler works with. Made by Waggle only, so that it can grow. */
     interface Rollout {
         /** What is wanted. */
@@ -32,6 +36,36 @@ public interface Sampler extends Component {
         default Generator generator() {
             throw new UnsupportedOperationException("This rollout has no generator");
         }
+
+        /**
+         * Scores candidates with the phase's rewards and composer. Only for a sampler that {@link Sampler#usesRewards}.
+         *
+         * @param request index of their request
+         * @param candidates at least one, with distinct sample indices; they need not be finished
+         * @return [candidates]; NaN where a reward failed and {@code failed-rewards} is {@code drop}
+         */
+        default double[] score(int request, List<Completion> candidates) {
+            throw new UnsupportedOperationException("This rollout has no rewards");
+        }
+
+        /**
+         * Returns the rewards with nonzero weights, for a sampler that differentiates their sum.
+         *
+         * @throws org.waggle.common.failure.RunException if the composer is not a weighted sum
+         */
+        default List<WeightedReward> rewards() {
+            throw new UnsupportedOperationException("This rollout has no rewards");
+        }
+
+        /** Returns the training step. Only for a sampler that {@link Sampler#usesRewards}. */
+        default StepContext step() {
+            throw new UnsupportedOperationException("This rollout has no step");
+        }
+
+        /**
+         * Adds to a request's cost, which is logged as {@code cost/NAME} per completion. {@link #score} counts its own.
+         */
+        default void spent(int request, String name, double amount) {}
 
         /**
          * Hands over a finished completion, in any order.
@@ -50,5 +84,16 @@ public interface Sampler extends Component {
     /** Returns false if it uses only {@link Rollout#generator}, so that it also works with inference servers. */
     default boolean needsDecodingSession() {
         return true;
+    }
+
+    /** Supports only text, unless overridden. */
+    @Override
+    default boolean supports(String mediaType) {
+        return mediaType.equals(Attachment.TEXT);
+    }
+
+    /** Returns true if it calls rewards while it samples, or depends on the training step. */
+    default boolean usesRewards() {
+        return false;
     }
 }

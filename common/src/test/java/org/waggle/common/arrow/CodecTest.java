@@ -77,16 +77,16 @@ class CodecTest {
 
         assertThatThrownBy(() -> GroupCodec.decode(items))
                 .isInstanceOf(RunException.class)
-                .hasMessageStartingWith("Cannot read groups: its schema is training items version 2 (");
+                .hasMessageStartingWith("Cannot read groups: its schema is training items version 3 (");
     }
 
     @Test
     void batchesOfAnotherVersionAreRefused() {
-        ArrowBatch newer = batch(new BatchSchema("groups", 3));
+        ArrowBatch newer = batch(new BatchSchema("groups", 4));
 
         assertThatThrownBy(() -> GroupCodec.decode(newer))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Cannot read groups: its schema is groups version 3 (this Waggle reads version 2; use one"
+                .hasMessage("Cannot read groups: its schema is groups version 4 (this Waggle reads version 3; use one"
                         + " version everywhere)");
     }
 

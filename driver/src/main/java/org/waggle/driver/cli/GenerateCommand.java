@@ -12,13 +12,17 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Trajectory;
+import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.report.TranscriptLine;
 import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,14 +34,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Generates completions for text or chat prompts, without Spark.",
             "A single completion is streamed as it is generated. With --environment, each",
-            "prompt opens an episode, and its transcript is printed."
+            "prompt opens an episode, and its transcript is printed. A diffusion model writes",
+            "its images to --out."
         },
         footer = {
             "",
             "Examples:",
             "  waggle generate runs/arithmetic-grpo \"47+85=\" \"12+9=\" --temperature 0",
             "  waggle generate --model path/to/model --chat \"What is 12 + 30?\"",
-            "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\""
+            "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\"",
+            "  waggle generate google/ddpm-cifar10-32 --samples 4 --out images"
         })
 final class GenerateCommand implements Callable<Integer> {
     @Parameters(
@@ -84,6 +90,9 @@ final class GenerateCommand implements Callable<Integer> {
     private GenerationOptions sampling = new GenerationOptions();
 
     @Mixin
+    private OutputOptions outputs = new OutputOptions();
+
+    @Mixin
     private EnvironmentOption environment = new EnvironmentOption();
 
     @Mixin
@@ -101,8 +110,13 @@ final class GenerateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Problem> problems = problems();
         InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
+        if (saved.spec().shape() instanceof MediaShape shape) {
+            writeOutputs(outputs.formatted(saved), shape);
+            return 0;
+        }
+        outputs.requireNone();
+        List<Problem> problems = problems();
         Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
         if (named.isPresent()) {
             play(saved, problems, named.get());
@@ -118,6 +132,25 @@ final class GenerateCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    /** Without a prompt, it generates for the empty one. */
+    private void writeOutputs(InferenceModel saved, MediaShape shape) {
+        if (!chats.isEmpty()
+                || !system.isEmpty()
+                || environment.read(new SparkOptions(), source()).isPresent()) {
+            throw RunException.input(
+                    "%s", MediaCheck.unsupported("--chat, --system or --environment", shape.mediaType()));
+        }
+        Check.that(samples >= 1, "--samples", samples, "must be >= 1");
+        List<Problem> problems = texts().isEmpty() ? List.of(new Problem("", "", "", Map.of())) : problems();
+        Seed draws = new Seed(seed).at("generate");
+        OutputFiles files = outputs.files(shape, sampling.ofSteps(shape.usualSteps()), sampling.areSet(), draws);
+        saved.model().hints().forEach(ModelOptions::printHint);
+        try (OpenPolicy open =
+                saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
+            files.write(open, problems, samples, draws);
+        }
     }
 
     private Generator open(InferenceModel formatted) {
@@ -141,10 +174,15 @@ final class GenerateCommand implements Callable<Integer> {
         return model == null ? words.get(0) : model;
     }
 
-    private List<Problem> problems() {
+    private List<String> texts() {
         List<String> texts =
                 new ArrayList<>(words.subList(model == null ? Math.min(1, words.size()) : 0, words.size()));
         texts.addAll(prompts);
+        return texts;
+    }
+
+    private List<Problem> problems() {
+        List<String> texts = texts();
         if (texts.isEmpty() == chats.isEmpty()) {
             throw RunException.input(
                     texts.isEmpty()

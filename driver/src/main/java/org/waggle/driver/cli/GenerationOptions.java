@@ -1,8 +1,11 @@
 package org.waggle.driver.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -46,7 +49,7 @@ final class GenerationOptions {
             paramLabel = "N",
             description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
                     + " length). In an episode, of all turns and observations (default: 1024, at most half the"
-                    + " context).")
+                    + " context). For a diffusion model, the denoising steps.")
     private @Nullable Integer maxTokens;
 
     @Option(
@@ -72,6 +75,15 @@ final class GenerationOptions {
                 model.generation(),
                 EpisodeRunner.defaultMaxTokens(model.policy().spec()),
                 usual);
+    }
+
+    /** The settings of a diffusion model, whose tokens are denoising steps. */
+    SamplingSettings ofSteps(int usual) {
+        return withLength(MissingNode.getInstance(), usual, 1);
+    }
+
+    boolean areSet() {
+        return Stream.of(temperature, topK, topP, minP, maxTokens).anyMatch(Objects::nonNull) || !stop.isEmpty();
     }
 
     private SamplingSettings withLength(JsonNode generation, int length, double usual) {

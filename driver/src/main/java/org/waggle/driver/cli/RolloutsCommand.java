@@ -1,11 +1,14 @@
 package org.waggle.driver.cli;
 
 import java.util.concurrent.Callable;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.AnalysisException;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
+import org.waggle.driver.store.OutputTable;
+import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.task.RolloutPairs;
 import org.waggle.executor.task.RolloutTurns;
@@ -21,8 +24,8 @@ import scala.Console;
         description = {
             "Queries the rollouts of a run with Spark SQL.",
             "The table rollouts has one row per completion; rollout_pairs has one per pair",
-            "of completions of a problem, and turns one per turn of an episode. Without SQL,",
-            "prints the schema. Example:"
+            "of completions of a problem, turns one per turn of an episode, and outputs one",
+            "per image. Without SQL, prints the schema. Example:"
         },
         footer = {
             "",
@@ -60,6 +63,8 @@ final class RolloutsCommand implements Callable<Integer> {
             session.read().parquet(table).createOrReplaceTempView("rollouts");
             session.sql(RolloutPairs.SQL).createOrReplaceTempView("rollout_pairs");
             session.sql(RolloutTurns.SQL).createOrReplaceTempView("turns");
+            session.sql(new OutputTable(new RolloutTable(spark.storage(), new Path(table))).query())
+                    .createOrReplaceTempView(OutputTable.NAME);
             Dataset<Row> found = session.sql(sql);
             // Scala writes to the stream that standard output was when it first wrote.
             return Console.withOut(System.out, () -> {

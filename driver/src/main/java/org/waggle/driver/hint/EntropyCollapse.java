@@ -20,6 +20,10 @@ record EntropyCollapse(double floor, double fall, double solved) implements Hint
             return Optional.empty();
         }
         double first = recent.first("entropy").orElse(0);
+        // A diffusion policy has no token entropies, and logs exactly 0 from its first step.
+        if (recent.first("entropy").stream().anyMatch(entropy -> entropy == 0)) {
+            return Optional.empty();
+        }
         String remedy =
                 "completions are losing diversity; lower the learning rate, add a KL penalty or raise the temperature";
         if (recent.nowIs("entropy", entropy -> entropy < floor)) {

@@ -19,6 +19,6 @@ record EqualRewards() implements Hint {
         boolean onlyScores = !phase.trains() && phase.sampling().isEmpty();
         return !onlyScores
                 && phase.completionsPerStep() != phase.problemsPerStep()
-                && phase.objective().values() == 0;
+                && !phase.objective().trainsValueHead();
     }
 }

@@ -164,6 +164,14 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
     private List<MemoryPart> generation() {
         DecodingMemory memory = model.shape().decodingMemory(precision());
         int tokens = longestSequence();
+        if (model.media().isPresent()) {
+            return List.of(new MemoryPart(
+                    When.GENERATION,
+                    Owner.ROLLOUT_LANE,
+                    "activations",
+                    memory.cache(engine().slots(), tokens),
+                    "at most: %d slots".formatted(engine().slots())));
+        }
         return List.of(
                 new MemoryPart(
                         When.GENERATION,
@@ -205,7 +213,12 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
                 "%,d tokens, %s"
                         .formatted(
                                 engine().microBatchTokens(),
-                                kept == Activations.KEPT ? "of all layers" : "layer inputs, plus one full layer")));
+                                kept == Activations.KEPT || model.media().isPresent()
+                                        ? "of all layers"
+                                        : "layer inputs, plus one full layer")));
+        if (model.media().isPresent()) {
+            return parts;
+        }
         if (memory.widened() > 0) {
             parts.add(new MemoryPart(
                     When.GRADIENT,

@@ -15,6 +15,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
 import org.waggle.executor.gradient.Steps;
@@ -65,8 +66,8 @@ public record Labelled(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, int positions) {
-        return new LabelWorker(task, seed, positions, new Steps(separator));
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
+        return new LabelWorker(task, seed, shape.maxPositions(), new Steps(separator));
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.PreferenceWorker;
 import org.waggle.executor.guard.Guarded;
@@ -60,8 +61,8 @@ public record Pairs(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, int positions) {
-        return new PreferenceWorker(task, seed, positions);
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
+        return new PreferenceWorker(task, seed, shape.maxPositions());
     }
 
     @Override

@@ -109,7 +109,7 @@ public record PhaseExamples(
     }
 
     private String legend() {
-        if (phase.signals().contains(TrainingSignal.REWARDS)) {
+        if (phase.signals().contains(TrainingSignal.REWARDS) || model.media().isPresent()) {
             return "prompt only";
         }
         return phase.objective().trainsWriter() ? "trained tokens in [[ ]]" : "scored tokens in [[ ]]";

@@ -25,6 +25,6 @@ final class PolicyRollouts implements Rollouts {
                         decisions.step(),
                         judges,
                         () -> rolloutStage.run(
-                                rounds.workers(decisions.step()), requests, policies, rounds.notes(round))));
+                                rounds.workers(decisions.step(), judges), requests, policies, rounds.notes(round))));
     }
 }

@@ -220,7 +220,7 @@ public record Reinforcement(
 
     /** A critic sees completions while the policy that draws them is open. */
     private List<String> contradictionsOfCritic(Recipe recipe) {
-        boolean hasCritic = objective.values() > 0;
+        boolean hasCritic = objective.trainsValueHead();
         if (hasCritic != advantage.usesCritic()) {
             return List.of((hasCritic
                             ? "Invalid phases.%s.advantage: it does not use a critic (must be one that does, such as"

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.Reward;
 
 /** Finds phases that optimise a learned reward with nothing to keep the policy near its start. */
 public final class RewardHacking {
@@ -19,7 +18,7 @@ public final class RewardHacking {
                     && rl.trains()
                     && !rl.objective().usesReference()) {
                 List<String> learned = recipe.of(rl).rewards().entrySet().stream()
-                        .filter(channel -> channel.getValue().kind() != Reward.Kind.RULE)
+                        .filter(channel -> channel.getValue().kind().isLearned())
                         .map(Map.Entry::getKey)
                         .filter(rl.composer()::uses)
                         .toList();
@@ -32,6 +31,7 @@ public final class RewardHacking {
         return found.isEmpty()
                 ? ""
                 : String.join(" and ", found)
-                        + " without a KL penalty, so the policy may exploit its errors; set kl-coefficient: 0.05 if the objective has that key, and evaluate with another reward";
+                        + " without a KL penalty, so the policy may exploit its errors; set kl-coefficient: 0.05 if"
+                        + " the objective has that key, and evaluate with another reward";
     }
 }

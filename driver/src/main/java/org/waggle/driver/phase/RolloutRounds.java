@@ -81,7 +81,7 @@ final class RolloutRounds {
         if (phase.allocator().usesGradientNorms(round)) {
             notes.add(new GradientNorms(tokens)::noted);
         }
-        if (phase.objective().values() > 0) {
+        if (phase.objective().trainsValueHead()) {
             notes.add(new CriticValues(tokens)::noted);
         }
         return notes.stream()
@@ -99,7 +99,7 @@ final class RolloutRounds {
     }
 
     /** Returns how each node samples, [nodes]. */
-    List<RolloutWorker> workers(Step step) {
+    List<RolloutWorker> workers(Step step, List<ScoreWorker> judges) {
         return context.each(node -> new RolloutWorker(
                 context.task(node),
                 Split.TRAIN,
@@ -108,7 +108,8 @@ final class RolloutRounds {
                         environment -> phase.allocator().environment(withRewards(environment, node, step))),
                 context.seed(node),
                 context.seed().at("rollout"),
-                context.engine().slots()));
+                context.engine().slots(),
+                phase.sampler().usesRewards() ? judges.get(node) : null));
     }
 
     private Environment withRewards(Environment environment, int node, Step step) {

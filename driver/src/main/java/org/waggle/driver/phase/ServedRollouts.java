@@ -54,8 +54,8 @@ final class ServedRollouts implements Rollouts {
                     decisions,
                     judges,
                     version,
-                    (requests, servers, round) ->
-                            rolloutStage.served(worker(step), requests, servers, policies, rounds.notes(round)));
+                    (requests, servers, round) -> rolloutStage.served(
+                            worker(step, judges), requests, servers, policies, rounds.notes(round)));
         }
         Scored scored = pending == null ? unannotated(decisions, judges, version) : pending.take();
         pending = null;
@@ -72,8 +72,8 @@ final class ServedRollouts implements Rollouts {
         return pending;
     }
 
-    private RolloutWorker worker(Step step) {
-        return rounds.workers(step).get(0);
+    private RolloutWorker worker(Step step, List<ScoreWorker> judges) {
+        return rounds.workers(step, judges).get(0);
     }
 
     private Publication publish(Step step, Policies policies) {
@@ -87,7 +87,7 @@ final class ServedRollouts implements Rollouts {
     /** The servers load the next version while this batch is in use, so Spark must not try to recompute it. */
     private Scored unannotated(NodeDecisions decisions, List<ScoreWorker> judges, Publication version) {
         Sampling sampling =
-                (requests, servers, round) -> rolloutStage.served(worker(decisions.step()), requests, servers);
+                (requests, servers, round) -> rolloutStage.served(worker(decisions.step(), judges), requests, servers);
         return sample(decisions, judges, version, sampling).withoutLineage(context.storage());
     }
 

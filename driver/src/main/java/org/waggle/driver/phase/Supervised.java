@@ -17,6 +17,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.episode.ExpertTask;
 import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.ItemMaker;
@@ -60,8 +61,8 @@ public record Supervised(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, int positions) {
-        return new DemonstrationWorker(task, seed, positions);
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
+        return new DemonstrationWorker(task, seed, shape);
     }
 
     /** A phase with its own task trains on that task's conversations as they are. */

@@ -9,6 +9,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
@@ -23,9 +24,8 @@ public interface TextPhase extends Phase {
      * Makes training items of the task's texts.
      *
      * @param seed what the problems follow from
-     * @param positions the model's positions: the longest sequence that it takes, in tokens
      */
-    ItemMaker items(Guarded<Task> task, Seed seed, int positions);
+    ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape);
 
     /** Returns the task that a node's items are made from. */
     default Guarded<Task> examples(RunContext context, int node) {
@@ -49,7 +49,7 @@ public interface TextPhase extends Phase {
                 node -> items(
                         examples(context, node),
                         context.seed(node),
-                        context.specs().get(node).shape().maxPositions()));
+                        context.specs().get(node).shape()));
     }
 
     @Override
@@ -59,8 +59,11 @@ public interface TextPhase extends Phase {
 
     @Override
     default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
-        TrainingItem item = items(task, seed, model.shape().maxPositions())
+        TrainingItem item = items(task, seed, model.shape())
                 .item(TokenizerCache.prompts(model), new GroupId(1, 0, (int) index), index);
+        if (model.media().isPresent()) {
+            return List.of(ExampleSequence.prompt(item.sequences().get(0).promptTokens()));
+        }
         List<ExampleSequence> sequences = ExampleSequence.of(item, this);
         return model.shape().isEncoder()
                 ? sequences.stream().map(ExampleSequence::scoredAtStart).toList()

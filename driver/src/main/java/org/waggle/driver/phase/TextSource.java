@@ -20,6 +20,7 @@ import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.stage.Batches;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
@@ -55,7 +56,11 @@ final class TextSource implements ExperienceSource {
         Broadcast<NodeModels> nodes = context.nodes();
         JavaRDD<ArrowBatch> items = context.spark()
                 .parallelize(IntStream.range(0, slices.size()).boxed().toList(), slices.size())
-                .map(index -> TrainingItemCodec.encode(nodeItems.items(nodes.value(), slices.get(index))));
+                .flatMap(index -> Batches.cut(
+                                nodeItems.items(nodes.value(), slices.get(index)),
+                                TrainingItem::attachedBytes,
+                                TrainingItemCodec::encode)
+                        .iterator());
         return new Experience(
                 items.persist(context.storage()),
                 plan,
@@ -92,6 +97,10 @@ final class TextSource implements ExperienceSource {
         long[][] sums = new long[context.specs().size()][3];
         NodeItems nodeItems = nodeItems();
         for (LaneSlice slice : slices) {
+            if (nodeItems.makers().get(slice.node()).hasOneToken()) {
+                Arrays.setAll(sums[slice.node()], i -> sums[slice.node()][i] + slice.to() - slice.from());
+                continue;
+            }
             for (TrainingItem item : nodeItems.items(context.nodes().value(), slice)) {
                 sums[slice.node()][0]++;
                 sums[slice.node()][1] += item.sequences().size();

@@ -69,6 +69,7 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
     private static ArrowBatch whole(List<ScoredGroup> parts) {
         parts.sort(Comparator.comparingInt(
                 part -> part.group().completions().get(0).sample()));
-        return ScoreStage.whole(parts);
+        // Recorded completions have no attachments, so they fit one batch.
+        return ScoreStage.whole(parts).get(0);
     }
 }

@@ -21,6 +21,8 @@ final class GroupSection {
                 group.episodes().isEmpty() ? "Completion" : "Episode",
                 sample -> Optional.ofNullable(group.episodes().get(sample.sample()))
                         .map(chats::of)
+                        .or(() -> Optional.ofNullable(group.outputs().get(sample.sample()))
+                                .map(output -> OutputHtml.of(output.uri(), group.prompt())))
                         .orElseGet(() -> Markup.escape(sample.completion())));
         if (first.rewards().size() > 1) {
             first.rewards()

@@ -26,8 +26,16 @@ public record Preview(int step, String model, String phase, List<Row> rows) {
      * @param answer the ground truth; may be empty
      * @param truncated whether the completion reached the token limit
      * @param episode the transcript as JSON; empty for a single turn
+     * @param output as a data URI; empty for text
      */
-    public record Row(int index, String prompt, String answer, String completion, boolean truncated, String episode) {
+    public record Row(
+            int index,
+            String prompt,
+            String answer,
+            String completion,
+            boolean truncated,
+            String episode,
+            String output) {
         Optional<Trajectory> trajectory() {
             return episode.isEmpty() ? Optional.empty() : Optional.of(Trajectory.parse(episode));
         }

@@ -33,7 +33,8 @@ final class PreviewSection {
                         .formatted(
                                 Markup.escape(last.model()),
                                 last.rows().stream()
-                                                .allMatch(row -> row.episode().isEmpty())
+                                                .allMatch(row -> row.episode().isEmpty()
+                                                        && row.output().isEmpty())
                                         ? "; […] marks the token limit"
                                         : "")
                 + table.html("previews", last.rows());
@@ -46,6 +47,9 @@ final class PreviewSection {
     }
 
     private static String completion(List<Preview> previews, Preview.Row row) {
+        if (!row.output().isEmpty()) {
+            return OutputHtml.of(row.output(), row.prompt());
+        }
         return row.trajectory()
                 .map(episode -> chats(previews, row).of(episode))
                 .orElseGet(() -> Markup.escape(row.completion() + (row.truncated() ? " […]" : "")));

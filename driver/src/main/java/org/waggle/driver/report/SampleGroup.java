@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.driver.store.RolloutReader;
 import org.waggle.driver.store.RolloutTable;
@@ -19,8 +20,13 @@ import org.waggle.driver.store.StoredSample;
  * @param prompt the text, or all turns of a chat
  * @param samples at least one, by falling reward
  * @param episodes their transcripts by sample index; empty for single turns
+ * @param outputs by sample index; empty for text
  */
-public record SampleGroup(String prompt, List<StoredSample> samples, Map<Integer, Trajectory> episodes) {
+public record SampleGroup(
+        String prompt,
+        List<StoredSample> samples,
+        Map<Integer, Trajectory> episodes,
+        Map<Integer, Attachment> outputs) {
     /** Copies the samples. */
     public SampleGroup {
         samples = List.copyOf(samples);
@@ -37,7 +43,8 @@ public record SampleGroup(String prompt, List<StoredSample> samples, Map<Integer
                 .map(group -> new SampleGroup(
                         PromptText.of(group.get(0).prompt(), reader.chat(group.get(0))),
                         group,
-                        reader.episodes(group.get(0))));
+                        reader.episodes(group.get(0)),
+                        reader.outputs(group.get(0))));
     }
 
     static Optional<List<StoredSample>> pick(Stream<StoredSample> samples) {

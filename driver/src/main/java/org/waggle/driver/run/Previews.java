@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -76,7 +78,8 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
                 problem.answer(),
                 completion.text(),
                 completion.stop() == StopReason.LENGTH,
-                completion.extra().getOrDefault(Completion.EPISODE, ""));
+                completion.extra().getOrDefault(Completion.EPISODE, ""),
+                completion.output().map(Attachment::uri).orElse(""));
     }
 
     /** Returns the previews up to a step. An arm may have inherited those of another model, which are skipped. */
@@ -97,9 +100,9 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
         try {
             JsonNode stored = Json.parse(storage.read(file));
             for (JsonNode row : stored.path("rows")) {
-                // Earlier releases had no episodes.
-                if (row instanceof ObjectNode keys && !keys.has("episode")) {
-                    keys.put("episode", "");
+                // Earlier releases had neither.
+                if (row instanceof ObjectNode keys) {
+                    Stream.of("episode", "output").forEach(key -> keys.putIfAbsent(key, keys.textNode("")));
                 }
             }
             return Optional.ofNullable(Json.as(stored, Preview.class)).orElseThrow(IOException::new);

@@ -23,6 +23,7 @@ import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.CheckpointStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Policies;
+import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.ModelFolder;
 
@@ -113,7 +114,9 @@ final class RunCheckpoints {
         store.prune(context.recipe().checkpoints().keepLast(), best, lasting);
         int kept = context.recipe().checkpoints().keepRollouts();
         if (kept > 0) {
-            new RolloutTable(storage, folder.rollouts()).cutUpTo(draft.step() - kept);
+            RolloutTable table = new RolloutTable(storage, folder.rollouts());
+            table.cutUpTo(draft.step() - kept);
+            new OutputTable(table).files().cutUpTo(draft.step() - kept);
         }
     }
 

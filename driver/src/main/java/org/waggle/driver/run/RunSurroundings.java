@@ -27,6 +27,8 @@ import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Query;
@@ -62,19 +64,25 @@ public final class RunSurroundings implements Surroundings {
     }
 
     @Override
+    public Optional<PromptRecipe> guidance(String folder) {
+        return new SavedSettings(
+                        storage, ModelSource.resolve(storage, folder).folder().folder())
+                .guidance();
+    }
+
+    @Override
     public Checkpoint checkpoint(String folder) {
         return checkpoints.computeIfAbsent(folder, path -> {
-            ModelSpec model = ModelSource.resolve(storage, path)
-                    .folder()
-                    .model("model", new PromptRecipe.Plain())
-                    .spec();
+            ModelSpec model = ModelSource.resolve(storage, path).folder().spec();
             LoraTargets targets = LoraTargets.of(model.shape());
             return new Checkpoint(
                     model.shape().layout().size(),
                     ChatTemplate.of(model.files()).isPresent(),
                     model.shape().hidden(),
                     model.adapter() instanceof AdapterRecipe.Lora,
-                    model.shape().maxPositions(),
+                    model.media()
+                            .map(MediaShape::usualSteps)
+                            .orElse(model.shape().maxPositions() / 2),
                     targets.allLinear(),
                     targets.queryAndValue());
         });

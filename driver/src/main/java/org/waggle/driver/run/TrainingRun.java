@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,6 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.Task;
@@ -42,6 +40,7 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.FirstProblems;
+import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Schedule;
@@ -102,8 +101,9 @@ public final class TrainingRun {
     public static Optional<Objection> tried(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<Objection> early =
-                Part.objection(recipe, storage).or(() -> EnvironmentCheck.objection(recipe, storage));
+        Optional<Objection> early = MediaCheck.objection(recipe, storage)
+                .or(() -> Part.objection(recipe, storage))
+                .or(() -> EnvironmentCheck.objection(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);
         if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
             return early;
@@ -382,17 +382,8 @@ public final class TrainingRun {
                                 .map(PhaseRecipe::name)
                                 .toList(),
                         effort,
-                        session.models().get(0).spec().shape().hasLmHead()
-                                ? Shell.line(generateArguments(
-                                        session.models().get(0).spec(), example))
-                                : "")
+                        new GenerateArguments(recipe, folder)
+                                .of(session.models().get(0).spec(), example))
                 .text();
-    }
-
-    private Stream<String> generateArguments(ModelSpec model, String prompt) {
-        if (recipe.hasEnvironment()) {
-            return Stream.of("--environment", Storage.shown(folder.root()), "--chat", prompt);
-        }
-        return model.prompts() instanceof PromptRecipe.Chat ? Stream.of("--chat", prompt) : Stream.of(prompt);
     }
 }

@@ -3,12 +3,14 @@ package org.waggle.driver.spark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -18,6 +20,7 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.hub.ShippedSnapshots;
 import org.waggle.executor.model.HubModels;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.model.StoredWeights;
@@ -37,10 +40,11 @@ public final class HubShipping {
             Stream.of(model.weights(), model.base())
                     .flatMap(weights ->
                             weights instanceof StoredWeights stored ? Stream.of(stored.file()) : Stream.empty())
-                    .map(file -> new org.apache.hadoop.fs.Path(file)
-                            .getParent()
-                            .toUri()
-                            .getPath())
+                    .flatMap(file -> Stream.iterate(
+                            new org.apache.hadoop.fs.Path(file),
+                            Objects::nonNull,
+                            org.apache.hadoop.fs.Path::getParent))
+                    .map(folder -> folder.toUri().getPath())
                     .flatMap(folder ->
                             HubId.ofSnapshot(folder)
                                     .filter(id -> cache.snapshot(id).toString().equals(folder))
@@ -53,8 +57,10 @@ public final class HubShipping {
     public static void ship(JavaSparkContext spark, Recipe recipe) {
         if (!spark.isLocal()) {
             Storage storage = new Storage(spark.hadoopConfiguration());
-            LoadedModel.of(recipe).stream()
-                    .map(loaded -> loaded.model().source())
+            Stream.concat(
+                            LoadedModel.of(recipe).stream()
+                                    .map(loaded -> loaded.model().source()),
+                            Components.find(recipe, ModelReader.class).stream().map(ModelReader::model))
                     .map(name -> recipe.model(name) instanceof Pretrained named ? named.path() : name)
                     .distinct()
                     .map(new RunFolders(storage)::forRecipe)

@@ -10,6 +10,7 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
@@ -36,9 +37,11 @@ public final class BatchInvarianceStage {
         return told(first, engine);
     }
 
-    /** Smallest batch size tried at which a sequence's log-probabilities change; 0 if none, or for an encoder. */
+    /**
+     * Smallest batch size tried at which a sequence's log-probabilities change; 0 if none, or unless it decodes text.
+     */
     private static int tried(ModelShape shape, EngineRecipe engine) {
-        if (shape.isEncoder()) {
+        if (shape.isEncoder() || shape instanceof MediaShape) {
             return 0;
         }
         DummyModel model = DummyModel.of(shape.probe());

@@ -6,21 +6,54 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.waggle.common.arrow.ArrowBatch;
 import scala.Tuple2;
 
 /** Rows in buckets: one Arrow batch for each partition that rows of a task go to. */
 public final class Batches {
+    /** A batch is one array, so attachments are spread over several. */
+    private static final long ATTACHED_BYTES = 64L << 20;
+
     private Batches() {}
 
-    /** The rows by bucket, in their order, each bucket encoded as one batch. */
+    /** Encodes rows in order as at least one batch. A batch exceeds 64 MiB of attachments only if its one row does. */
+    public static <T> List<ArrowBatch> cut(
+            List<T> rows, ToLongFunction<T> attached, Function<List<T>, ArrowBatch> encode) {
+        List<ArrowBatch> batches = new ArrayList<>();
+        int from = 0;
+        long bytes = 0;
+        for (int to = 0; to < rows.size(); to++) {
+            long more = attached.applyAsLong(rows.get(to));
+            if (to > from && bytes + more > ATTACHED_BYTES) {
+                batches.add(encode.apply(rows.subList(from, to)));
+                from = to;
+                bytes = 0;
+            }
+            bytes += more;
+        }
+        batches.add(encode.apply(rows.subList(from, rows.size())));
+        return batches;
+    }
+
+    /** The rows by bucket, in their order, for rows without attachments. */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows, Function<T, Integer> bucket, Function<List<T>, ArrowBatch> encode) {
+        return byBucket(rows, bucket, row -> 0, encode);
+    }
+
+    /** The rows by bucket, in their order, each bucket {@link #cut} into batches. */
+    public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
+            List<T> rows,
+            Function<T, Integer> bucket,
+            ToLongFunction<T> attached,
+            Function<List<T>, ArrowBatch> encode) {
         SortedMap<Integer, List<T>> buckets = new TreeMap<>();
         rows.forEach(row -> buckets.computeIfAbsent(bucket.apply(row), key -> new ArrayList<>())
                 .add(row));
         return buckets.entrySet().stream()
-                .map(entry -> new Tuple2<>(entry.getKey(), encode.apply(entry.getValue())))
+                .flatMap(entry -> cut(entry.getValue(), attached, encode).stream()
+                        .map(batch -> new Tuple2<>(entry.getKey(), batch)))
                 .iterator();
     }
 

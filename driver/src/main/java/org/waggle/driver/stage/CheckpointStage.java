@@ -24,6 +24,7 @@ import org.waggle.driver.state.StoredMoments;
 import org.waggle.driver.state.TrainedWeightsWriter;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.model.FloatBytes;
+import org.waggle.executor.model.FrozenFiles;
 import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
@@ -101,13 +102,19 @@ public final class CheckpointStage {
         return collect(GatherRdd.of(work, 0, List.of(weights), oneTaskEach, (node, lane, items, gathered) -> {
             ModelSpec spec = models.value().specs().get(node);
             // An adapter and a reference policy are not complete models.
-            FrozenTensors frozen = spec.adapter() instanceof Lora || suffix.equals(REFERENCE)
-                    ? FrozenTensors.NONE
-                    : FrozenTensors.of(spec.shape(), models.value().bases().get(node));
-            try (TrainedWeightsWriter writer = TrainedWeightsWriter.create(
-                    new Storage(conf.value()), new Path(root), spec.name() + suffix, spec, frozen)) {
+            boolean isComplete = !(spec.adapter() instanceof Lora || suffix.equals(REFERENCE));
+            FrozenTensors frozen = isComplete
+                    ? FrozenTensors.of(spec.shape(), models.value().bases().get(node))
+                    : FrozenTensors.NONE;
+            Storage storage = new Storage(conf.value());
+            try (TrainedWeightsWriter writer =
+                    TrainedWeightsWriter.create(storage, new Path(root), spec.name() + suffix, spec, frozen)) {
                 gathered.get(0).forEach(shard -> writer.write(FloatBytes.of(shard.values())));
-                return writer.finish().stream().map(Message::new).iterator();
+                List<ChecksummedFile> files = new ArrayList<>(writer.finish());
+                if (isComplete) {
+                    files.addAll(FrozenFiles.write(spec, storage, new Path(root), spec.name() + "/"));
+                }
+                return files.stream().map(Message::new).iterator();
             }
         }));
     }

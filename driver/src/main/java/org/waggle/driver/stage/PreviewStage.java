@@ -19,6 +19,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.spark.Message;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.rollout.PromptRoom;
@@ -29,6 +30,7 @@ import org.waggle.executor.sampler.PlainSampler;
 /** Completes the first held-out prompts greedily, for the report. It calls no reward, so it can't affect training. */
 public final class PreviewStage {
     private static final int PROMPTS = 4;
+    private static final int OUTPUTS = 10;
     private static final int MAX_TOKENS = 128;
 
     /** Limit on the second copy of the weights, in a run whose memory plan includes no generation. */
@@ -59,7 +61,7 @@ public final class PreviewStage {
                         context.engine().componentTimeoutSeconds())),
                 context.seed(),
                 context.seed().at("preview"),
-                Math.min(PROMPTS, context.engine().slots()));
+                Math.min(prompts(), context.engine().slots()));
         context.describe("step %d · preview".formatted(step));
         JavaRDD<ArrowBatch> rollouts =
                 new RolloutStage(context).run(List.of(worker), requests, policies, RolloutStage.NO_NOTES);
@@ -68,6 +70,11 @@ public final class PreviewStage {
         return Batches.rows(batches.stream().map(Message::value).iterator(), GroupCodec::decode).stream()
                 .sorted(Comparator.comparing(Group::id))
                 .toList();
+    }
+
+    /** Images are compared at a glance, so more of them fit. */
+    private int prompts() {
+        return model.media().isPresent() ? OUTPUTS : PROMPTS;
     }
 
     private Optional<SamplingSettings> settings() {
@@ -82,6 +89,7 @@ public final class PreviewStage {
             return Optional.empty();
         }
         int tokens = own.map(SamplingSettings::maxTokens)
+                .or(() -> model.media().map(MediaShape::usualSteps))
                 .orElse(Math.max(1, model.shape().maxPositions() / 4));
         return Optional.of(new SamplingSettings(
                 0,
@@ -96,7 +104,7 @@ public final class PreviewStage {
     /** The same at every step, so that the episodes before and after training have the same openings. */
     private List<RolloutRequest> requests(SamplingSettings settings) {
         return IntStream.range(
-                        0, (int) Math.min(PROMPTS, context.recipe().task().size(Split.HELD_OUT)))
+                        0, (int) Math.min(prompts(), context.recipe().task().size(Split.HELD_OUT)))
                 .filter(index -> fits(index, settings))
                 .mapToObj(index -> new RolloutRequest(new GroupId(0, 0, index), index, 0, 1, 0))
                 .toList();

@@ -143,7 +143,7 @@ public final class RolloutStage {
                 completions.add(1L);
                 tokens.add((long) completion.length());
             });
-            return Batches.byBucket(groups, this::partition, GroupCodec::encode);
+            return Batches.byBucket(groups, this::partition, Group::attachedBytes, GroupCodec::encode);
         }
 
         private int partition(Group group) {

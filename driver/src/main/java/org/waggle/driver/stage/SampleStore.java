@@ -5,6 +5,7 @@ import org.apache.spark.util.SerializableConfiguration;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
 
 /**
@@ -26,6 +27,7 @@ public final class SampleStore {
     /** Deletes the samples of later steps: a resumed run writes them again. */
     public void cutAfter(int step) {
         table.cutAfter(step);
+        new OutputTable(table).files().cutAfter(step);
     }
 
     /**

@@ -9,6 +9,7 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.driver.store.RolloutWriter;
 import org.waggle.driver.store.ScoredRollout;
@@ -37,6 +38,11 @@ public record SampleWriter(
                 table.storage(),
                 table.part(header.step(), part),
                 groups.stream().map(this::row).iterator());
+        new OutputTable(table)
+                .write(
+                        header.step(),
+                        part,
+                        groups.stream().map(scored -> scored.group().group()).toList());
     }
 
     private ScoredRollout row(Advantaged scored) {

@@ -46,8 +46,7 @@ public final class ScoreStage {
                     PolicyCache.shared().enter(run);
                     List<Group> rows = Batches.rows(batches, GroupCodec::decode);
                     rows.sort(Comparator.comparing(Group::id));
-                    return List.of(ScoredGroupCodec.encode(ScoreWorker.score(workers, rows)))
-                            .iterator();
+                    return encoded(ScoreWorker.score(workers, rows)).iterator();
                 }))
                 .persist(context.storage());
         return new Scored(scored, summaries(scored), List.of(), () -> {});
@@ -56,14 +55,18 @@ public final class ScoreStage {
     private static Iterator<ArrowBatch> merge(Iterator<ArrowBatch> left, Iterator<ArrowBatch> right) {
         List<ScoredGroup> parts = Batches.rows(left, ScoredGroupCodec::decode);
         parts.addAll(Batches.rows(right, ScoredGroupCodec::decode));
-        return List.of(whole(parts)).iterator();
+        return whole(parts).iterator();
     }
 
     /** Groups whose completions came in parts, whole; the completions in the order of the parts. */
-    public static ArrowBatch whole(List<ScoredGroup> parts) {
+    public static List<ArrowBatch> whole(List<ScoredGroup> parts) {
         SortedMap<GroupId, ScoredGroup> groups = new TreeMap<>();
         parts.forEach(part -> groups.merge(part.group().id(), part, ScoredGroup::followedBy));
-        return ScoredGroupCodec.encode(List.copyOf(groups.values()));
+        return encoded(List.copyOf(groups.values()));
+    }
+
+    private static List<ArrowBatch> encoded(List<ScoredGroup> groups) {
+        return Batches.cut(groups, scored -> scored.group().attachedBytes(), ScoredGroupCodec::encode);
     }
 
     /** What the driver knows of scored groups, in the order of their ids. */

@@ -52,6 +52,7 @@ public final class SelectStage {
                                                     + placed.item().group().node())
                                             * lanes
                                     + placed.place().lane(),
+                            placed -> placed.item().attachedBytes(),
                             placed -> TrainingItemCodec.encode(
                                     placed.stream().map(Placed::item).toList()));
                 },

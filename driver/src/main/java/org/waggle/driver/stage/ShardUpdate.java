@@ -3,6 +3,7 @@ package org.waggle.driver.stage;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.driver.state.ReducedShard;
 import org.waggle.driver.state.ShardCut;
@@ -71,7 +72,7 @@ public record ShardUpdate(
 
     private static List<FlatRange> matrices(ModelSpec spec) {
         return spec.trained().stream()
-                .filter(Parameter::isMatrix)
+                .filter(parameter -> parameter.isMatrix() && parameter.role() != Role.BUFFER)
                 .map(parameter -> new FlatRange(parameter.offset(), parameter.offset() + parameter.size()))
                 .toList();
     }

@@ -16,6 +16,7 @@ import org.apache.parquet.hadoop.ParquetReader;
 import org.apache.parquet.hadoop.api.ReadSupport;
 import org.apache.parquet.hadoop.example.GroupReadSupport;
 import org.apache.parquet.schema.MessageType;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.episode.Trajectory;
@@ -89,13 +90,35 @@ public final class RolloutReader {
         return episodes;
     }
 
+    /** Returns the outputs of a sample's group by sample index; none for text. */
+    public SortedMap<Integer, Attachment> outputs(StoredSample sample) {
+        SortedMap<Integer, Attachment> outputs = new TreeMap<>();
+        new OutputTable(table)
+                .files()
+                .parts(sample.step())
+                .forEach(part -> read(part, OutputTable.SCHEMA, row -> {
+                    if (row.getString("group_id", 0).equals(sample.group())) {
+                        outputs.put(
+                                row.getInteger("sample", 0),
+                                new Attachment(
+                                        row.getString("media_type", 0),
+                                        row.getBinary("content", 0).getBytes()));
+                    }
+                }));
+        return outputs;
+    }
+
     private static Stream<Group> entries(Group map) {
         return IntStream.range(0, map.getFieldRepetitionCount(ENTRIES)).mapToObj(i -> map.getGroup(ENTRIES, i));
     }
 
     private void read(Path part, Set<String> columns, Consumer<Group> each) {
+        read(part, projection(columns), each);
+    }
+
+    private void read(Path part, MessageType columns, Consumer<Group> each) {
         Configuration configuration = new Configuration(table.storage().configuration(part));
-        configuration.set(ReadSupport.PARQUET_READ_SCHEMA, projection(columns).toString());
+        configuration.set(ReadSupport.PARQUET_READ_SCHEMA, columns.toString());
         try (ParquetReader<Group> rows = ParquetReader.builder(new GroupReadSupport(), part)
                 .withConf(configuration)
                 .build()) {

@@ -27,6 +27,10 @@ final class RowConsumer {
         return field(name, () -> out.addBinary(Binary.fromString(value)));
     }
 
+    RowConsumer bytes(String name, byte[] value) {
+        return field(name, () -> out.addBinary(Binary.fromConstantByteArray(value)));
+    }
+
     RowConsumer integer(String name, int value) {
         return field(name, () -> out.addInteger(value));
     }

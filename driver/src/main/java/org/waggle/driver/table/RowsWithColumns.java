@@ -32,7 +32,7 @@ final class RowsWithColumns implements Iterator<Row> {
 
     private final Iterator<Row> rows;
     private final Work work;
-    private final PolicyCache.Held held;
+    private final PolicyCache.Held<OpenPolicy> held;
     private final int slots;
     private final int width;
     private final Queue<Row> done = new ArrayDeque<>();
@@ -106,7 +106,7 @@ final class RowsWithColumns implements Iterator<Row> {
             taken.add(rows.next());
         }
         List<Result> results = work.of(
-                held.policy(), taken.stream().map(RowsWithColumns::inputs).toList(), slots);
+                held.model(), taken.stream().map(RowsWithColumns::inputs).toList(), slots);
         for (int i = 0; i < taken.size(); i++) {
             done.add(with(taken.get(i), results.get(i)));
         }

@@ -24,7 +24,7 @@ public record ShippedRecipe(Path file) implements Surroundings {
             true,
             576,
             false,
-            8192,
+            4096,
             List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"),
             List.of("q_proj", "v_proj"));
 

@@ -121,8 +121,8 @@ class ReportPageTest {
 
     @Test
     void aGroupShowsEachRewardAndTheAdvantages() {
-        SampleGroup group =
-                new SampleGroup("1+1=", List.of(sample("g", "2", 1, 0.5), sample("g", "4\n", 0, Double.NaN)), Map.of());
+        SampleGroup group = new SampleGroup(
+                "1+1=", List.of(sample("g", "2", 1, 0.5), sample("g", "4\n", 0, Double.NaN)), Map.of(), Map.of());
 
         assertThat(GroupSection.html(group))
                 .contains(
@@ -138,9 +138,9 @@ class ReportPageTest {
                 "policy",
                 "",
                 List.of(
-                        new Preview.Row(0, "p", "", "other", false, ""),
-                        new Preview.Row(1, "q", "", "long", true, "")));
-        Preview after = new Preview(4, "policy", "grpo", List.of(new Preview.Row(1, "q", "", "short", false, "")));
+                        new Preview.Row(0, "p", "", "other", false, "", ""),
+                        new Preview.Row(1, "q", "", "long", true, "", "")));
+        Preview after = new Preview(4, "policy", "grpo", List.of(new Preview.Row(1, "q", "", "short", false, "", "")));
 
         assertThat(PreviewSection.html(List.of(before, after)))
                 .contains("\"Before training\"><div>long […]<", "\"After grpo (step 4)\"><div>short<")
@@ -195,8 +195,8 @@ class ReportPageTest {
 
     @Test
     void whateverTheRunHoldsThePageIsWellFormedAndHasNoScript() throws Exception {
-        SampleGroup group = new SampleGroup(NASTY, List.of(sample(NASTY, NASTY, 0, 0)), Map.of());
-        Preview preview = new Preview(1, NASTY, NASTY, List.of(new Preview.Row(0, NASTY, NASTY, NASTY, false, "")));
+        SampleGroup group = new SampleGroup(NASTY, List.of(sample(NASTY, NASTY, 0, 0)), Map.of(), Map.of());
+        Preview preview = new Preview(1, NASTY, NASTY, List.of(new Preview.Row(0, NASTY, NASTY, NASTY, false, "", "")));
         String recipe = "{models: {m: {type: t, path: %s}}, task: %<s, rewards: {r: %<s}}".formatted(Json.line(NASTY));
         Map<String, Double> numbers = Map.of("reward/" + NASTY, 1.0, "reward/b", 1.0, "eval/" + NASTY + "/pass@1", 0.5);
         List<MetricsLine> lines = List.of(new MetricsLine(1, NASTY, NASTY, 1, numbers, List.of(NASTY)));
@@ -210,10 +210,10 @@ class ReportPageTest {
     @Test
     void episodesAreChatsWithTheirSharedOpeningShownOnceAndAllTextEscaped() throws Exception {
         Trajectory episode = episode(NASTY);
-        SampleGroup group = new SampleGroup("p", List.of(sample("g", "last", 1, 0)), Map.of(0, episode));
+        SampleGroup group = new SampleGroup("p", List.of(sample("g", "last", 1, 0)), Map.of(0, episode), Map.of());
         List<Preview> previews = Stream.of(episode, episode("another start"))
                 .map(each ->
-                        new Preview(1, "m", "rl", List.of(new Preview.Row(0, "p", "", "", false, Json.line(each)))))
+                        new Preview(1, "m", "rl", List.of(new Preview.Row(0, "p", "", "", false, Json.line(each), ""))))
                 .toList();
         Map<String, Double> numbers =
                 Map.of("episodes/turns", 2.0, "episodes/tool_calls", 1.0, "episodes/truncated", 0.5);

@@ -3,6 +3,7 @@ package org.waggle.executor.composer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,5 +66,10 @@ public record WeightedSum(
     @Override
     public boolean uses(String channel) {
         return weights.getOrDefault(channel, 0.0) != 0;
+    }
+
+    @Override
+    public OptionalDouble linearWeight(String channel) {
+        return OptionalDouble.of(weights.getOrDefault(channel, 0.0));
     }
 }

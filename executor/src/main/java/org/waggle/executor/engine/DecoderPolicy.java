@@ -17,7 +17,7 @@ final class DecoderPolicy extends TorchPolicy {
     private DecoderPolicy(DecoderShape shape, ComputeSettings settings, PtNDManager manager) {
         super(shape.layout(), settings, manager);
         this.shape = shape;
-        this.parameters = new NDList(views(weights(), layout(), manager).toArray(new PtNDArray[0]));
+        this.parameters = new NDList(weights().views(layout(), manager).toArray(new PtNDArray[0]));
         parameters.forEach(parameter -> parameter.setName("p[]"));
         this.parameterList =
                 IValue.listFrom(parameters.stream().map(PtNDArray.class::cast).toArray(PtNDArray[]::new));
@@ -101,7 +101,7 @@ final class DecoderPolicy extends TorchPolicy {
         if (adapter != null) {
             return new Backward("adapter_backward_pass", adapter.forGradient(gradient, layout(), owner));
         }
-        NDList views = new NDList(views(gradient, layout(), owner).toArray(new PtNDArray[0]));
+        NDList views = new NDList(gradient.views(layout(), owner).toArray(new PtNDArray[0]));
         views.forEach(view -> view.setName("d[]"));
         return new Backward("backward_pass", views);
     }

@@ -2,16 +2,22 @@ package org.waggle.executor.engine;
 
 import ai.djl.Device;
 import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.Shape;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.nio.ShortBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
  * A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are
@@ -105,6 +111,50 @@ final class FlatVector {
             run("round_copy", arguments);
         }
         return values.length();
+    }
+
+    /** Sets all values from a source, which must provide each exactly once. */
+    void load(WeightSource source) {
+        LongAdder filled = new LongAdder();
+        source.copyTo(new WeightSource.Sink() {
+            @Override
+            public void fill(long offset, ByteBuffer piece) {
+                filled.add(FlatVector.this.fill(offset, piece));
+            }
+
+            @Override
+            public boolean copy(long offset, DeviceValues there) {
+                filled.add(FlatVector.this.fill(offset, there));
+                return true;
+            }
+        });
+        if (filled.sum() != size) {
+            throw new RunException(
+                    FailureKind.INTERNAL,
+                    "Cannot open the policy: its source gave %d values (must be %d)".formatted(filled.sum(), size));
+        }
+    }
+
+    /** Returns a view of rank 1 or 2 for each cut of a layout. */
+    List<PtNDArray> views(ParameterLayout layout, PtNDManager owner) {
+        try (PtNDManager scope = scope()) {
+            long[] cuts = layout.cuts();
+            PtNDArray table = Tensors.longs(scope, cuts, cuts.length / 3, 3);
+            return runtime.script().withoutGradients(threads, "views", new NDList(values, table), owner);
+        }
+    }
+
+    /** Returns a view of each parameter by its name, in a layout that fuses none. */
+    Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
+        List<PtNDArray> views = views(layout, owner);
+        Map<String, PtNDArray> named = new LinkedHashMap<>();
+        for (int i = 0; i < views.size(); i++) {
+            Parameter parameter = layout.parameters().get(i);
+            Shape extents = new Shape(
+                    parameter.shape().stream().mapToLong(Integer::longValue).toArray());
+            named.put(parameter.name(), extents.dimension() > 2 ? views.get(i).reshape(extents) : views.get(i));
+        }
+        return named;
     }
 
     /** Sets all values, in pieces that are small beside a shard. */

@@ -50,6 +50,11 @@ public final class GpuMemory {
         this.layers = layers;
     }
 
+    /** Returns an estimate, not a bound, for a model that keeps so many bytes per token for its backward pass. */
+    public static GpuMemory linear(ModelShape shape, Precision precision, long bytesPerToken) {
+        return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false));
+    }
+
     /**
      * Returns the tokens of the largest micro-batch. That exceeds the limit if one item does, since items stay whole.
      *

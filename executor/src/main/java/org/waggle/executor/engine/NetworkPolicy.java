@@ -1,15 +1,12 @@
 package org.waggle.executor.engine;
 
 import ai.djl.ndarray.NDList;
-import ai.djl.ndarray.types.Shape;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /** A policy on the general path: network_api.py runs its architecture's script, and autograd derives the gradients. */
 final class NetworkPolicy extends TorchPolicy {
@@ -24,14 +21,15 @@ final class NetworkPolicy extends TorchPolicy {
     NetworkPolicy(NetworkShape shape, ComputeSettings settings, PtNDManager manager) {
         super(shape.layout(), settings, manager);
         this.shape = shape;
-        this.script = TorchRuntime.instance().script(shape.network().script());
+        this.script = TorchRuntime.instance()
+                .script(TorchArchive.NETWORK_API, shape.network().script());
         this.namedWeights = named(weights(), layout(), manager);
         NetworkSettings numbers = new NetworkSettings(shape.network(), settings);
         numbers.values().forEach((key, values) -> scriptSettings.put(key, Tensors.doubles(manager, values)));
         float[] inverse = numbers.frequencies();
         this.frequencies = onDevice(Tensors.floats(manager, inverse, inverse.length));
-        this.parameters = dictionary("weights", namedWeights);
-        this.constants = dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
+        this.parameters = TorchScript.dictionary("weights", namedWeights);
+        this.constants = TorchScript.dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
     }
 
     @Override
@@ -108,34 +106,23 @@ final class NetworkPolicy extends TorchPolicy {
     Backward backward(FlatVector gradient, PtNDManager owner) {
         Adapter adapter = adapter();
         ParameterLayout layout = adapter == null ? layout() : adapter.layout().withoutPrefix();
-        NDList trained = dictionary("trained", named(adapter == null ? weights() : adapter.values(), layout, owner));
-        return new Backward("backward_pass", trained.addAll(dictionary("gradients", named(gradient, layout, owner))));
+        NDList trained =
+                TorchScript.dictionary("trained", named(adapter == null ? weights() : adapter.values(), layout, owner));
+        return new Backward(
+                "backward_pass", trained.addAll(TorchScript.dictionary("gradients", named(gradient, layout, owner))));
     }
 
     /** Returns views of a flat vector by their names in the script. */
     private Map<String, PtNDArray> named(FlatVector flat, ParameterLayout layout, PtNDManager owner) {
-        List<PtNDArray> views = views(flat, layout, owner);
         String head = shape.lmHead().orElse("");
         Map<String, PtNDArray> named = new LinkedHashMap<>();
-        for (int i = 0; i < views.size(); i++) {
-            Parameter parameter = layout.parameters().get(i);
-            PtNDArray view = views.get(i);
-            Shape extents = new Shape(
-                    parameter.shape().stream().mapToLong(Integer::longValue).toArray());
-            named.put(
-                    shape.network().nameInScript(parameter.name()),
-                    extents.dimension() > 2 ? view.reshape(extents) : view);
-            if (parameter.name().equals(head)) {
+        flat.named(layout, owner).forEach((name, view) -> {
+            named.put(shape.network().nameInScript(name), view);
+            if (name.equals(head)) {
                 // A second view, because a tensor can carry only one name to the script.
-                named.put(ParameterLayout.HEAD, view.reshape(extents));
+                named.put(ParameterLayout.HEAD, view.reshape(view.getShape()));
             }
-        }
+        });
         return named;
-    }
-
-    /** Names tensors so that DJL passes them as one dictionary. */
-    private static NDList dictionary(String argument, Map<String, PtNDArray> tensors) {
-        tensors.forEach((key, tensor) -> tensor.setName(argument + "." + key));
-        return new NDList(tensors.values().toArray(PtNDArray[]::new));
     }
 }

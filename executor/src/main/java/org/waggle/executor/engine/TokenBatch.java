@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.waggle.common.data.TrainingSequence;
 
 /**
  * Sequences for one forward pass, and the tokens among them to score. Sequences that begin alike are a family, whose
@@ -16,6 +17,7 @@ public final class TokenBatch {
     private final int[] sizes;
     private final int[] predictors;
     private final int[] targets;
+    private final Source source;
 
     /**
      * Sequences that begin alike.
@@ -34,12 +36,34 @@ public final class TokenBatch {
         }
     }
 
-    private TokenBatch(List<Family> families, PackedTokens packed, int[] predictors, int[] targets) {
+    /**
+     * What a policy reads whose sequences are more than token ids.
+     *
+     * @param sequences in the order in which they are scored
+     * @param passTokens {@code micro-batch-tokens}, which a single training item may exceed
+     * @param reference the reference policy's {@link TokenScores#means}; empty without one
+     */
+    public record Source(List<TrainingSequence> sequences, int passTokens, float[][] reference) {
+        private static final Source NONE = new Source(List.of(), 1, new float[0][]);
+    }
+
+    private TokenBatch(List<Family> families, int[] plan, int[] sizes, int[] predictors, int[] targets, Source source) {
         this.families = List.copyOf(families);
-        this.plan = packed.plan();
-        this.sizes = packed.sizes();
+        this.plan = plan;
+        this.sizes = sizes;
         this.predictors = predictors;
         this.targets = targets;
+        this.source = source;
+    }
+
+    /** Returns this batch with the sequences that it was made from. */
+    public TokenBatch with(Source other) {
+        return new TokenBatch(families, plan, sizes, predictors, targets, other);
+    }
+
+    /** Returns what it was made from; no sequences outside training. */
+    public Source source() {
+        return source;
     }
 
     /** A batch of families, at least one; tokens are scored in the order given. */
@@ -138,7 +162,7 @@ public final class TokenBatch {
                     score(completion, fork, isWhole(families.get(family)) ? fork + 1 : branch(family, completion));
                 }
             }
-            return new TokenBatch(families, packed, predictors, targets);
+            return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets, Source.NONE);
         }
 
         /** A single sequence needs no branch. */

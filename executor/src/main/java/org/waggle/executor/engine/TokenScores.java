@@ -9,8 +9,14 @@ import java.util.stream.Stream;
  * @param logp log-probability under the softmax of logits / temperature, [N]; 0 of a judge
  * @param entropy entropy of that softmax in nats, [N]; 0 of a judge
  * @param values what is said of the text before each token, [values][N]
+ * @param means of each token's Gaussian, [N][dimensions], for a closed-form KL divergence; empty for text
  */
-public record TokenScores(float[] logp, float[] entropy, float[][] values) {
+public record TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means) {
+    /** The scores of text. */
+    public TokenScores(float[] logp, float[] entropy, float[][] values) {
+        this(logp, entropy, values, new float[0][]);
+    }
+
     /** False if one of them is NaN or infinite. */
     public boolean areFinite() {
         return Stream.concat(Stream.of(logp, entropy), Stream.of(values)).allMatch(TokenScores::areFinite);

@@ -22,6 +22,12 @@ import org.waggle.common.failure.RunException;
  * define.
  */
 final class TorchArchive {
+    /** The general path of language models. */
+    static final Api NETWORK_API = new Api("network_api", "architecture");
+
+    /** What {@link TorchModule} calls. */
+    static final Api MODULE_API = new Api("module_api", "module");
+
     private static final String CALLED = "api";
     private static final String CLASS = "Script";
 
@@ -35,6 +41,13 @@ final class TorchArchive {
     private TorchArchive() {}
 
     /**
+     * A file of the engine that Java calls, and that is compiled together with a model's script.
+     *
+     * @param imported the module name under which it imports that script
+     */
+    record Api(String file, String imported) {}
+
+    /**
      * The engine's script, a text for each of its files.
      *
      * @param absent files whose operators libtorch lacks; it refuses to load what names them
@@ -43,16 +56,16 @@ final class TorchArchive {
         return ScriptLinker.link(CLASS, CALLED, file -> text(file, absent));
     }
 
-    /** The general path's script, with an architecture's file as the module {@code architecture}. */
-    static Map<String, String> script(Script architecture, Set<String> absent) {
+    /** Returns an API's script, linked with a model's. */
+    static Map<String, String> script(Api api, Script architecture, Set<String> absent) {
         Map<String, String> own = new HashMap<>(architecture.imports());
         for (String module : own.keySet()) {
             if (exists(module)) {
                 throw RunException.input("Invalid module: %s (the engine has one of that name; rename it)", module);
             }
         }
-        own.put("architecture", architecture.source());
-        own.put(CALLED, text("network_api"));
+        own.put(api.imported(), architecture.source());
+        own.put(CALLED, text(api.file()));
         return ScriptLinker.link(
                 CLASS,
                 CALLED,

@@ -12,17 +12,14 @@ import org.waggle.common.failure.RunException;
 /** Accumulates the gradients of a {@link TorchPolicy}. */
 final class TorchGradient implements GradientAccumulator {
     private final TorchPolicy policy;
-    private final PtNDManager manager;
-    private final GradientMemory.Sum sum;
+    private final GradientSum sum;
     private final TorchPolicy.Backward backward;
-    private final DeviceValues.Name name = new DeviceValues.Name(DeviceValues.newOwner(), 0);
 
     /** A sum of zero. */
     TorchGradient(TorchPolicy policy) {
         this.policy = policy;
-        this.manager = policy.scope();
-        this.sum = GradientMemory.take(policy.settings(), policy.trained());
-        this.backward = policy.backward(sum.values(), manager);
+        this.sum = new GradientSum(policy.settings(), policy.trained());
+        this.backward = policy.backward(sum.values(), sum.manager());
     }
 
     @Override
@@ -61,27 +58,22 @@ final class TorchGradient implements GradientAccumulator {
 
     @Override
     public FloatBuffer slice(long from, long to) {
-        return sum.values().slice(from, to);
+        return sum.slice(from, to);
     }
 
     @Override
     public DeviceValues onDevice(long from, long to) {
-        DeviceValues.known(name, sum::values);
-        return new DeviceValues(name, from, Math.toIntExact(to - from));
+        return sum.onDevice(from, to);
     }
 
     @Override
     public void reset() {
-        sum.values().zero();
+        sum.reset();
     }
 
     @Override
     public void close() {
-        if (manager.isOpen()) {
-            DeviceValues.forget(name.owner(), vector -> {});
-            manager.close();
-            GradientMemory.giveBack(sum);
-        }
+        sum.close();
     }
 
     private PtNDArray derivatives(PtNDManager scope, TokenDerivatives derivatives, TokenBatch batch) {

@@ -5,16 +5,13 @@ import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
-import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
@@ -53,14 +50,14 @@ abstract class TorchPolicy implements Policy {
     /** Creates a policy and loads its weights; see {@link ModelShape#open}. */
     static <P extends TorchPolicy> P open(
             ComputeSettings settings, Function<PtNDManager, P> create, WeightSource source) {
-        return initialized(settings, create, policy -> fill(policy.weights, policy.layout.size(), source));
+        return initialized(settings, create, policy -> policy.weights.load(source));
     }
 
     /** Creates a policy with this one's weights and an adapter; see {@link Policy#adapted}. */
     <P extends TorchPolicy> P adapted(Function<PtNDManager, P> create, Lora lora, WeightSource source) {
         return initialized(settings, create, policy -> {
             Adapter added = new Adapter(shape(), lora, settings, policy.manager);
-            fill(added.values(), added.layout().size(), source);
+            added.values().load(source);
             policy.weights.copyOf(weights);
             added.addTo(policy.weights);
             policy.adapter = added;
@@ -220,17 +217,6 @@ abstract class TorchPolicy implements Policy {
         return script().withoutGradients(settings.threads(), method, inputs, scope);
     }
 
-    /** Returns views of a flat vector, of rank 1 or 2. */
-    List<PtNDArray> views(FlatVector flat, ParameterLayout ofVector, PtNDManager owner) {
-        try (PtNDManager scope = scope()) {
-            long[] cuts = ofVector.cuts();
-            PtNDArray table = Tensors.longs(scope, cuts, cuts.length / 3, 3);
-            return TorchRuntime.instance()
-                    .script()
-                    .withoutGradients(settings.threads(), "views", new NDList(flat.tensor(), table), owner);
-        }
-    }
-
     /**
      * Refuses tokens that the model has no embedding for.
      *
@@ -265,27 +251,6 @@ abstract class TorchPolicy implements Policy {
     /** Returns the tensor on the policy's device. */
     PtNDArray onDevice(PtNDArray tensor) {
         return tensor.toDevice(settings.device(), false);
-    }
-
-    private static void fill(FlatVector values, long size, WeightSource source) {
-        LongAdder filled = new LongAdder();
-        source.copyTo(new WeightSource.Sink() {
-            @Override
-            public void fill(long offset, ByteBuffer piece) {
-                filled.add(values.fill(offset, piece));
-            }
-
-            @Override
-            public boolean copy(long offset, DeviceValues there) {
-                filled.add(values.fill(offset, there));
-                return true;
-            }
-        });
-        if (filled.sum() != size) {
-            throw new RunException(
-                    FailureKind.INTERNAL,
-                    "Cannot open the policy: its source gave %d values (must be %d)".formatted(filled.sum(), size));
-        }
     }
 
     private static <P extends TorchPolicy> P initialized(

@@ -41,7 +41,7 @@ final class TorchRuntime {
     private final PtNDManager owner;
     private final Set<String> absent;
     private final TorchScript script;
-    private final Map<Script, TorchScript> architectures = new ConcurrentHashMap<>();
+    private final Map<Map.Entry<TorchArchive.Api, Script>, TorchScript> architectures = new ConcurrentHashMap<>();
     private final boolean reorders;
     private final boolean records;
     private final boolean multipliesBfloat16;
@@ -74,24 +74,24 @@ final class TorchRuntime {
     }
 
     /**
-     * Returns network_api.py for an architecture, which is compiled on first use.
+     * Returns an API for an architecture, which is compiled on first use.
      *
      * @throws RunException if the architecture's script does not compile
      */
-    TorchScript script(Script architecture) {
-        return architectures.computeIfAbsent(architecture, this::compile);
+    TorchScript script(TorchArchive.Api api, Script architecture) {
+        return architectures.computeIfAbsent(Map.entry(api, architecture), any -> compile(api, architecture));
     }
 
-    private TorchScript compile(Script architecture) {
+    private TorchScript compile(TorchArchive.Api api, Script architecture) {
         try {
-            return new TorchScript(TorchScript.load(owner, TorchArchive.script(architecture, absent)));
+            return new TorchScript(TorchScript.load(owner, TorchArchive.script(api, architecture, absent)));
         } catch (EngineException | RunException e) {
             if (e instanceof RunException failure && failure.kind() == FailureKind.RESOURCE) {
                 throw failure;
             }
             String reason = String.valueOf(e.getMessage())
                     .replace("code/__torch__/", "")
-                    .replace("architecture.py", architecture.name());
+                    .replace(api.imported() + ".py", architecture.name());
             throw RunException.input("Cannot compile %s: %s", architecture.name(), reason);
         }
     }
@@ -196,7 +196,8 @@ final class TorchRuntime {
             } catch (EngineException e) {
                 LoggerFactory.getLogger(TorchRuntime.class)
                         .warn(
-                                "CUDA graphs are disabled: {} lacks this version's operators (rebuild the extension; see docs/gpu.md)",
+                                "CUDA graphs are disabled: {} lacks this version's operators (rebuild the extension;"
+                                        + " see docs/gpu.md)",
                                 EXTENSION);
             }
         }

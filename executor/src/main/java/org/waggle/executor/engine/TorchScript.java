@@ -146,4 +146,10 @@ final class TorchScript {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** Names tensors so that DJL passes them as one dictionary. */
+    static NDList dictionary(String argument, Map<String, PtNDArray> tensors) {
+        tensors.forEach((key, tensor) -> tensor.setName(argument + "." + key));
+        return new NDList(tensors.values().toArray(PtNDArray[]::new));
+    }
 }

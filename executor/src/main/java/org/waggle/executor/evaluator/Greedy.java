@@ -82,4 +82,9 @@ public record Greedy(
     public String objection(Collection<String> channels) {
         return Tries.objection(channel, channels);
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

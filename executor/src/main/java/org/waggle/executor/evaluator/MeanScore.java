@@ -59,4 +59,9 @@ public record MeanScore(
     public String objection(Collection<String> channels) {
         return Tries.objection(channel, channels);
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

@@ -63,4 +63,9 @@ public record PassAtK(
         }
         return 1 - allWrong;
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

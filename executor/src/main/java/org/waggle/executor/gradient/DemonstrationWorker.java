@@ -10,7 +10,9 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
@@ -18,17 +20,19 @@ import org.waggle.executor.tokenizer.Prompts;
  *
  * @param task where problems come from
  * @param runSeed seed of the run
- * @param maxPositions longest sequence that the model takes
+ * @param shape of the model
  */
-public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, int maxPositions) implements ItemMaker {
+public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape shape) implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
+        Seed seed = runSeed.at("demonstration").at(index);
         Demonstration shown = task.askPatiently("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
-            String text = it.demonstration(problem, runSeed.at("demonstration").at(index));
+            String text = it.demonstration(problem, seed);
             return new Demonstration(problem, Objects.requireNonNull(text, "demonstration"));
         });
-        TrainingSequence sequence = new Replies(prompts).conversation(shown.problem(), shown.text());
+        TrainingSequence sequence = sequence(prompts, shown, seed);
+        int maxPositions = shape.maxPositions();
         int prompt = sequence.promptTokens().length;
         if (prompt == 0 || sequence.totalLength() > maxPositions) {
             throw RunException.input(
@@ -36,6 +40,22 @@ public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, int maxPosit
                     prompt, sequence.tokens().length, shown.problem().id(), maxPositions);
         }
         return new TrainingItem(id, new int[] {0}, List.of(sequence), 1, 1);
+    }
+
+    private TrainingSequence sequence(Prompts prompts, Demonstration shown, Seed seed) {
+        if (!(shape instanceof MediaShape media)) {
+            return new Replies(prompts).conversation(shown.problem(), shown.text());
+        }
+        try {
+            return media.demonstration(prompts.tokens(shown.problem()), shown.text(), seed.at("noise"));
+        } catch (RunException e) {
+            throw e.withSuffix(" (problem %s)".formatted(shown.problem().id()));
+        }
+    }
+
+    @Override
+    public boolean hasOneToken() {
+        return shape instanceof MediaShape;
     }
 
     private record Demonstration(Problem problem, String text) {}

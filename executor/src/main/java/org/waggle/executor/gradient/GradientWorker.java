@@ -12,6 +12,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.guard.Guarded;
 
 /**
@@ -32,6 +33,8 @@ public record GradientWorker(
         Ratios ratios,
         @Nullable SamplerMismatch gap)
         implements Serializable {
+    private static final float[][] NO_MEANS = {};
+
     /** Where old log-probabilities come from. */
     public enum Ratios {
         /** The sampler recorded them: the policy changes between the updates of its rollout. */
@@ -51,12 +54,13 @@ public record GradientWorker(
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, gradient.policy()::cost).cut(items)) {
             MicroBatch batch = new MicroBatch(micro, objective.component().values());
             TokenBatch tokens = batch.tokens();
-            float @Nullable [] refLogp = reference == null
+            TokenScores compared = reference == null
                     ? null
-                    : reference.score(tokens, temperature).logp();
-            gradient.add(tokens, temperature, scores -> {
+                    : reference.score(tokens.with(batch.source(microBatchTokens, NO_MEANS)), temperature);
+            TokenBatch.Source source = batch.source(microBatchTokens, compared == null ? NO_MEANS : compared.means());
+            gradient.add(tokens.with(source), temperature, scores -> {
                 float[] old = ratios == Ratios.ON_POLICY ? scores.logp() : batch.oldLogp(scores.logp());
-                float[] ref = refLogp == null ? scores.logp() : refLogp;
+                float[] ref = compared == null ? scores.logp() : compared.logp();
                 return batch.derivatives(
                         losses(batch.items(scores, old, ref, (row, logp) -> advantage(row, logp, sums)), sums));
             });

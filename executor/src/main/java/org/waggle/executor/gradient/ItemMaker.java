@@ -16,4 +16,9 @@ public interface ItemMaker extends Serializable {
      * @throws org.waggle.common.failure.RunException if it is longer than the model takes
      */
     TrainingItem item(Prompts prompts, GroupId id, long index);
+
+    /** Returns true if every item is one sequence with one trained token, so that counting them needs no data. */
+    default boolean hasOneToken() {
+        return false;
+    }
 }

@@ -4,7 +4,10 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Pick;
@@ -135,7 +138,15 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
                 behaviour.logp(completion),
                 advantages[place],
                 completion.trace().trained(),
-                targets(group, place));
+                targets(group, place),
+                withoutOutput(completion.attachments()));
+    }
+
+    /** The output is for rewards and people; training does not read it. */
+    private static Map<String, Attachment> withoutOutput(Map<String, Attachment> attachments) {
+        Map<String, Attachment> rest = new TreeMap<>(attachments);
+        rest.remove(Attachment.OUTPUT);
+        return rest;
     }
 
     /** What the critic learns of a completion, if there is one. */

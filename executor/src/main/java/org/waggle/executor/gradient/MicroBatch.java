@@ -54,6 +54,10 @@ final class MicroBatch {
         return TokenBatch.of(families);
     }
 
+    TokenBatch.Source source(int passTokens, float[][] referenceMeans) {
+        return new TokenBatch.Source(sequences, passTokens, referenceMeans);
+    }
+
     /**
      * What ratios are against, [N].
      *

@@ -35,7 +35,12 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
 
     /** Passes text prompts to the model without a chat template. */
     public InferenceModel plain() {
-        return new InferenceModel(model.with(new PromptRecipe.Plain()), precision, columns);
+        return with(new PromptRecipe.Plain());
+    }
+
+    /** Overrides the prompt format. */
+    public InferenceModel with(PromptRecipe prompts) {
+        return new InferenceModel(model.with(prompts), precision, columns);
     }
 
     /**
@@ -63,6 +68,11 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
      */
     public void requireLanguageModel() {
         spec().requireDecoder();
+        if (spec().media().isPresent()) {
+            throw RunException.input(
+                    "Cannot use this model for text: it generates %s (use waggle generate --out DIR)",
+                    spec().mediaType());
+        }
         if (!spec().shape().hasLmHead()) {
             throw RunException.input(
                     "Cannot generate with this model: it is a reward model with no LM head (score with:"

@@ -4,6 +4,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
 
 /**
@@ -28,14 +29,15 @@ public record SharedModels(ModelHost host, PolicyCache cache) {
      * @param threads CPU threads of one call
      * @param read called only if the model is not open
      */
-    public PolicyCache.Held hold(String name, int threads, Function<Storage, InferenceModel> read) {
+    public PolicyCache.Held<OpenPolicy> hold(String name, int threads, Function<Storage, InferenceModel> read) {
         OptionalInt gpu = host.gpu();
         String key = "%s on device %d with %d threads".formatted(name, gpu.orElse(-1), threads);
-        return cache.holdFrozen(key, () -> read.apply(host.storage()).open(gpu, threads));
+        return cache.holdFrozen(
+                key, OpenPolicy.class, () -> read.apply(host.storage()).open(gpu, threads));
     }
 
     /** As {@link #hold}, for a job outside any run: it first closes the models that nobody is using. */
-    public PolicyCache.Held holdAlone(String name, int threads, InferenceModel model) {
+    public PolicyCache.Held<OpenPolicy> holdAlone(String name, int threads, InferenceModel model) {
         synchronized (cache) {
             cache.enter(name);
             return hold(name, threads, storage -> model);

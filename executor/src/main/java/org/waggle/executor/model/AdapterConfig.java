@@ -18,6 +18,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.hub.HubId;
+import org.waggle.executor.policy.MediaShape;
 
 /**
  * PEFT's {@code adapter_config.json}.
@@ -254,7 +255,8 @@ public record AdapterConfig(JsonNode root, String path) {
         root.put("r", lora.rank());
         base.hub().ifPresent(id -> root.put("revision", id.revision()));
         lora.targets().forEach(root.putArray("target_modules")::add);
-        root.put("task_type", shape.hasLmHead() ? "CAUSAL_LM" : "SEQ_CLS");
+        String task = shape.hasLmHead() ? "CAUSAL_LM" : "SEQ_CLS";
+        root.put("task_type", shape instanceof MediaShape ? null : task);
         root.put("use_dora", false);
         root.put("use_rslora", false);
         return root.toPrettyString() + "\n";

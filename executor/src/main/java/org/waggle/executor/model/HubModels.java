@@ -59,14 +59,19 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     HubId download(HubId id) {
         if (environment.isOffline()) {
             throw RunException.input(
-                    "Cannot read %s: there is no such folder, no complete copy in %s, and HF_HUB_OFFLINE disables downloads (check the path, or unset HF_HUB_OFFLINE)",
+                    "Cannot read %s: there is no such folder, no complete copy in %s, and HF_HUB_OFFLINE disables"
+                            + " downloads (check the path, or unset HF_HUB_OFFLINE)",
                     id, environment.cache().root());
         }
         HubDownloader downloader = new HubDownloader(environment);
-        downloader.download(id, METADATA);
+        Stream<String> markers = ModelFormat.installed().stream().map(ModelFormat::marker);
+        downloader.download(id, Stream.concat(METADATA.stream(), markers).toList());
         HubId pinned = environment.cache().pinned(id).orElseThrow(() -> incomplete(id, ModelFolder.CONFIG));
         ModelFolder folder = new ModelFolder(storage, folder(pinned));
-        if (isAdapter(pinned)) {
+        Optional<ModelFormat> format = format(pinned);
+        if (format.isPresent()) {
+            downloader.download(pinned, format.get().metadata());
+        } else if (isAdapter(pinned)) {
             AdapterConfig.read(folder.text(AdapterConfig.FILE), id + "/" + AdapterConfig.FILE);
         } else if (has(pinned, ModelFolder.CONFIG)) {
             ModelConfig.read(folder.text(ModelFolder.CONFIG), id + "/" + ModelFolder.CONFIG);
@@ -89,6 +94,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                         weights(pinned),
                         List.of(WeightFiles.CRITIC))
                 .flatMap(List::stream)
+                .distinct()
                 .filter(file -> has(pinned, file))
                 .toList();
     }
@@ -116,7 +122,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     }
 
     private List<String> required(HubId pinned) {
-        if (isAdapter(pinned)) {
+        if (isAdapter(pinned) || format(pinned).isPresent()) {
             return List.of();
         }
         Map<String, String> config = has(pinned, ModelFolder.CONFIG)
@@ -126,7 +132,16 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return Stream.concat(Stream.of(ModelFolder.CONFIG), tokenizer.stream()).toList();
     }
 
+    private Optional<ModelFormat> format(HubId pinned) {
+        return isAdapter(pinned) ? Optional.empty() : ModelFormat.of(new ModelFolder(storage, folder(pinned)));
+    }
+
+    /** Of a {@link ModelFormat}, these are all its files. */
     private List<String> weights(HubId pinned) {
+        Optional<ModelFormat> format = format(pinned);
+        if (format.isPresent()) {
+            return format.get().files(new ModelFolder(storage, folder(pinned)));
+        }
         Path single = new Path(folder(pinned), isAdapter(pinned) ? WeightFiles.ADAPTER : WeightFiles.MODEL);
         try (WeightFiles files = WeightFiles.open(storage, single)) {
             return files.fileNames();
@@ -153,7 +168,8 @@ public record HubModels(Storage storage, HubEnvironment environment) {
 
     private static RunException incomplete(HubId id, String file) {
         return RunException.input(
-                "Cannot read model %s: the Hugging Face Hub returned no %s (if the repository has another format, load it with transformers and write a folder with save_pretrained)",
+                "Cannot read model %s: the Hugging Face Hub returned no %s (if the repository has another format, load"
+                        + " it with transformers and write a folder with save_pretrained)",
                 id, file);
     }
 }

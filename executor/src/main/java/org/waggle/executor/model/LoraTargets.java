@@ -51,7 +51,8 @@ public record LoraTargets(List<String> modules) {
     Optional<String> hint(List<String> targets) {
         return hasExperts() && targets.contains("gate_proj") != targets.contains("up_proj")
                 ? Optional.of(
-                        "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and up_proj (target both or neither, or merge it with waggle export)")
+                        "PEFT with transformers 5 cannot load an adapter on only one of the experts' gate_proj and"
+                                + " up_proj (target both or neither, or merge it with waggle export)")
                 : Optional.empty();
     }
 
@@ -103,6 +104,8 @@ public record LoraTargets(List<String> modules) {
             endings.add(String.join(".", parts.subList(first, parts.size())));
             first--;
         } while (first >= 0 && !INDEX.matcher(parts.get(first)).matches());
+        // PEFT's name for the first module of a list is to_out.0, not 0.
+        endings.removeIf(INDEX.asMatchPredicate());
         return endings;
     }
 }

@@ -3,7 +3,6 @@ package org.waggle.executor.model;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.Policy;
@@ -40,7 +39,7 @@ public record ModelExport(Storage storage, Path folder) {
         try (WeightFilesWriter writer = WeightFilesWriter.create(
                 storage,
                 folder,
-                WeightFiles.MODEL,
+                model.spec().weightsFile(),
                 frozen.after(policy.layout().parameters()),
                 WeightFilesWriter.LARGEST_FILE_BYTES)) {
             for (long from = 0; from < size; from += PIECE) {
@@ -51,6 +50,7 @@ public record ModelExport(Storage storage, Path folder) {
             frozen.copyTo(writer);
             writer.finish();
         }
+        FrozenFiles.write(model.spec(), storage, folder, "");
         ModelFolder.whole(model.spec()).forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
     }
 }

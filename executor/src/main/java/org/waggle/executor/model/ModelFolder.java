@@ -6,11 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -76,7 +78,9 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     public Model model(String name, PromptRecipe prompts) {
         Model model = storage.exists(new Path(folder, AdapterConfig.FILE))
                 ? new AdapterFolder(storage, folder, baseRevision).model(name, prompts)
-                : fullModel(name, prompts);
+                : ModelFormat.of(this)
+                        .map(format -> format.open(this, name, Optional.empty()).with(prompts))
+                        .orElseGet(() -> fullModel(name, prompts));
         ModelShape shape = model.spec().shape();
         if (shape.hasLmHead()) {
             return model;
@@ -86,6 +90,32 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         // Earlier releases left the configuration untouched when they fine-tuned a published classifier.
         boolean isUnmarked = !config.isTrainedHere() && run().isPresent();
         return model.with(isUnmarked ? config.scoredAt(ScoredToken.END_OF_TURN) : config);
+    }
+
+    /** Returns the model's description. A folder of a {@link ModelFormat} needs no weights for that. */
+    public ModelSpec spec() {
+        String name = "model";
+        return ModelFormat.of(this)
+                .filter(any -> !has(AdapterConfig.FILE))
+                .map(format -> format.open(this, name, Optional.of(new Seed(0))))
+                .orElseGet(() -> model(name, new PromptRecipe.Plain()))
+                .spec();
+    }
+
+    /** Returns the folder's architecture with random weights. */
+    Model random(String name, PromptRecipe prompts, Seed seed) {
+        return ModelFormat.of(this)
+                .orElseThrow(() -> RunException.input(
+                        "Invalid models.%s.path: %s (must be a diffusers folder for from-config; random-llama is a"
+                                + " random language model)",
+                        name, folder))
+                .open(this, name, Optional.of(seed))
+                .with(prompts);
+    }
+
+    /** Returns whether the folder has a file. */
+    public boolean has(String file) {
+        return storage.exists(new Path(folder, file));
     }
 
     /** Returns the run that has this folder in one of its checkpoints. */
@@ -125,7 +155,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     private Model fullModel(String name, PromptRecipe prompts) {
         if (!storage.exists(new Path(folder, CONFIG))) {
             throw RunException.input(
-                    "Cannot read model %s: %s (must be a folder in Hugging Face layout, or a Hugging Face Hub id such as org/name)",
+                    "Cannot read model %s: %s (must be a folder in Hugging Face layout, or a Hugging Face Hub id such"
+                            + " as org/name)",
                     folder, storage.exists(folder) ? "it has no " + CONFIG : "there is no such folder");
         }
         ModelShape shape = shape();
@@ -208,7 +239,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /** Weights of a file in the folder, which must have these parameters. */
-    StoredWeights stored(String name, List<Parameter> parameters, String config) {
+    public StoredWeights stored(String name, List<Parameter> parameters, String config) {
         Path file = new Path(folder, name);
         check(file, parameters, config);
         return new StoredWeights(new SerializableStorage(storage.configuration()), file.toString(), parameters);
@@ -217,6 +248,9 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     /** What lies beside the weights that are trained of a model: an adapter has its own configuration instead. */
     public static Map<String, byte[]> small(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
+        if (spec.adapter() instanceof Lora && spec.media().isPresent()) {
+            files.keySet().retainAll(Set.of(AdapterConfig.FILE));
+        }
         if (spec.adapter() instanceof Lora) {
             files.remove(GENERATION);
         }
@@ -304,7 +338,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    String text(String name) {
+    /** Returns the text of one of the folder's files. */
+    public String text(String name) {
         Path file = new Path(folder, name);
         long bytes = storage.length(file);
         if (bytes > LARGEST_TEXT_BYTES) {

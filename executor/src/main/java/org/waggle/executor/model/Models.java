@@ -147,6 +147,14 @@ public final class Models {
                     : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(RewardModels.withInput(opened, pretrained), pretrained, new Seed(recipe.seed()), source);
         }
+        if (model instanceof ModelRecipe.FromConfig config) {
+            return ModelSource.resolve(storage, config.path())
+                    .folder()
+                    .random(
+                            name,
+                            config.prompts(),
+                            new Seed(recipe.seed()).at("model").at(name));
+        }
         return judges
                 ? Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), values)
                 : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()))

@@ -11,6 +11,7 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -137,14 +138,15 @@ public record RunFolders(Storage storage) {
     /** Names of the nodes in a checkpoint: each has a folder. */
     private static List<String> models(Manifest manifest) {
         return manifest.files().stream()
-                .map(file -> new Path(file.path()))
-                .filter(path -> CONFIGURATIONS.contains(path.getName()))
-                .map(path -> path.getParent().toString())
+                .map(ChecksummedFile::path)
+                .filter(path -> CONFIGURATIONS.contains(new Path(path).getName()))
+                .map(path -> path.substring(0, path.indexOf('/')))
                 .distinct()
                 .toList();
     }
 
     private boolean isModel(Path folder) {
-        return CONFIGURATIONS.stream().anyMatch(name -> storage.exists(new Path(folder, name)));
+        return CONFIGURATIONS.stream().anyMatch(name -> storage.exists(new Path(folder, name)))
+                || ModelFormat.of(new ModelFolder(storage, folder)).isPresent();
     }
 }

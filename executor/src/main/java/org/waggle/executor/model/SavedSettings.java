@@ -37,11 +37,19 @@ public record SavedSettings(Storage storage, Path folder) {
 
     /** Returns the prompt settings that the model was trained with; for a published model, its chat template. */
     public PromptRecipe prompts(ModelSpec spec) {
-        return text(PROMPTS_FILE)
-                .map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml))
+        return storedPrompts()
                 // Reward models of earlier releases keep the input that they have always been scored on.
                 .or(() -> spec.shape().hasLmHead() ? promptsOfRun() : Optional.empty())
                 .orElseGet(() -> implied(spec));
+    }
+
+    /** Returns the guidance that a diffusion model was trained with, unless it was its pipeline's default. */
+    public Optional<PromptRecipe> guidance() {
+        return storedPrompts().filter(PromptRecipe.Guided.class::isInstance);
+    }
+
+    private Optional<PromptRecipe> storedPrompts() {
+        return text(PROMPTS_FILE).map(yaml -> StoredPrompts.read(shown(PROMPTS_FILE), yaml));
     }
 
     /** Checkpoints of earlier releases have their settings only in the run's recipe. */

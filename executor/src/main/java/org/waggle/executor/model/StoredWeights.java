@@ -29,7 +29,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
 
     /** Name of the file with what is trained of a model. */
     public static String file(ModelSpec spec) {
-        return spec.adapter() instanceof Lora ? WeightFiles.ADAPTER : WeightFiles.MODEL;
+        return spec.adapter() instanceof Lora ? WeightFiles.ADAPTER : spec.weightsFile();
     }
 
     /** The tensors of parameters as float32, in their order, so that shards can be written in turn. */

@@ -13,6 +13,16 @@ interface ObjectiveWrapper extends Objective {
     }
 
     @Override
+    default boolean trainsValueHead() {
+        return objective().trainsValueHead();
+    }
+
+    @Override
+    default boolean supports(String mediaType) {
+        return objective().supports(mediaType);
+    }
+
+    @Override
     default boolean valueBias() {
         return objective().valueBias();
     }

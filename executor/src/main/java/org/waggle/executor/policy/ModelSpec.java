@@ -4,12 +4,15 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ModelShape;
@@ -30,6 +33,21 @@ public record ModelSpec(
     /** Copies the files. */
     public ModelSpec {
         files = Collections.unmodifiableMap(new TreeMap<>(files));
+    }
+
+    /** Returns its shape, unless it generates text. */
+    public Optional<MediaShape> media() {
+        return shape instanceof MediaShape media ? Optional.of(media) : Optional.empty();
+    }
+
+    /** Returns the media type of what it generates. */
+    public String mediaType() {
+        return media().map(MediaShape::mediaType).orElse(Attachment.TEXT);
+    }
+
+    /** Returns the path of its whole weights' file in a model folder. */
+    public String weightsFile() {
+        return media().map(MediaShape::weightsFile).orElse(WeightFiles.MODEL);
     }
 
     /** The parameters that are trained, in the order of their flat vector: those of the adapter, or all. */
@@ -82,7 +100,8 @@ public record ModelSpec(
     public void requireDecoder() {
         if (shape.isEncoder()) {
             throw RunException.input(
-                    "Cannot use model_type %s as a language model: it is an encoder and cannot generate text (use it in a reward of type model, or train it in a reward-model or verifier phase)",
+                    "Cannot use model_type %s as a language model: it is an encoder and cannot generate text (use it"
+                            + " in a reward of type model, or train it in a reward-model or verifier phase)",
                     ClassifierConfig.of(files).modelType());
         }
     }
@@ -99,7 +118,8 @@ public record ModelSpec(
 
     /** The same model, given prompts in another way. */
     public ModelSpec with(PromptRecipe other) {
-        return new ModelSpec(name, shape, files, other, adapter);
+        ModelShape formatted = shape instanceof MediaShape media ? media.with(other) : shape;
+        return new ModelSpec(name, formatted, files, other, adapter);
     }
 
     /** The same model with something else of it trained, and the files that go with that. */

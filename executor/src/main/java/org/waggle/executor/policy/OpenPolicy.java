@@ -4,6 +4,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
+import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.tokenizer.Prompts;
@@ -16,7 +17,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param policy weights
  * @param prompts problem → ids, with the tokenizer; not closed with the policy
  */
-public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) implements AutoCloseable {
+public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) implements NativeModel {
     /** Opens a model; the weights are read once. */
     public static OpenPolicy of(ModelSpec spec, ComputeSettings settings, WeightSource weights) {
         return new OpenPolicy(spec, spec.shape().open(settings, weights), TokenizerCache.prompts(spec));

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.waggle.executor.engine.NativeModel;
 
 /**
  * The policies of this JVM, opened once for each version and shared by all its lanes. Opening a policy first closes
@@ -18,10 +19,10 @@ public final class PolicyCache {
 
     /** A policy and the number of its users. */
     private static final class Entry {
-        private final OpenPolicy policy;
+        private final NativeModel policy;
         private int users;
 
-        Entry(OpenPolicy policy) {
+        Entry(NativeModel policy) {
             this.policy = policy;
         }
     }
@@ -37,19 +38,19 @@ public final class PolicyCache {
      * @param open opens it; called under a lock, so that lanes that want the same version gather it once
      */
     public <R> R use(PolicyKey key, Supplier<OpenPolicy> open, Function<OpenPolicy, R> work) {
-        try (Held held = hold(key, open)) {
-            return work.apply(held.policy());
+        try (Held<OpenPolicy> held = hold(key, open)) {
+            return work.apply(held.model());
         }
     }
 
     /** A policy that stays open until this is closed, and longer if nothing else is opened. */
-    public Held hold(PolicyKey key, Supplier<OpenPolicy> open) {
-        return new Held(acquire(key, open));
+    public Held<OpenPolicy> hold(PolicyKey key, Supplier<OpenPolicy> open) {
+        return new Held<>(acquire(key, open), OpenPolicy.class);
     }
 
     /** Holds a model that is not trained, such as a reward model. It is closed with the current run's policies. */
-    public synchronized Held holdFrozen(String name, Supplier<OpenPolicy> open) {
-        return hold(new PolicyKey(currentRun, name, 0, 0, false), open);
+    public synchronized <T extends NativeModel> Held<T> holdFrozen(String name, Class<T> type, Supplier<T> open) {
+        return new Held<>(acquire(new PolicyKey(currentRun, name, 0, 0, false), open), type);
     }
 
     /** Makes a run the current one, and closes the unused models of all others. Holding a policy implies its run. */
@@ -58,17 +59,19 @@ public final class PolicyCache {
         closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));
     }
 
-    /** The right to use a policy; closed once. */
-    public final class Held implements AutoCloseable {
+    /** The right to use a model; closed once. */
+    public final class Held<T> implements AutoCloseable {
         private final Entry entry;
+        private final Class<T> type;
 
-        private Held(Entry entry) {
+        private Held(Entry entry, Class<T> type) {
             this.entry = entry;
+            this.type = type;
         }
 
-        /** The open policy. */
-        public OpenPolicy policy() {
-            return entry.policy;
+        /** The open model. */
+        public T model() {
+            return type.cast(entry.policy);
         }
 
         @Override
@@ -82,7 +85,7 @@ public final class PolicyCache {
         closeIf(entries.entrySet().iterator(), entry -> entry.getKey().run().equals(run));
     }
 
-    private synchronized Entry acquire(PolicyKey key, Supplier<OpenPolicy> open) {
+    private synchronized Entry acquire(PolicyKey key, Supplier<? extends NativeModel> open) {
         currentRun = key.run();
         Entry entry = entries.get(key);
         if (entry == null) {

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
@@ -35,6 +36,12 @@ public final class TokenizerCache {
 
     /** How a model reads problems; its tokenizer is owned by the cache. */
     public static Prompts prompts(ModelSpec spec) {
+        if (spec.shape() instanceof MediaShape media) {
+            return prompts(media.tokenizerFiles(), new PromptRecipe.Plain());
+        }
+        if (spec.prompts() instanceof PromptRecipe.Guided) {
+            throw RunException.input("Invalid prompts: guided (must be plain or chat for a language model)");
+        }
         Prompts prompts = prompts(spec.files(), spec.prompts());
         if (spec.shape().isEncoder()) {
             return prompts.encoded(encoderFormat(spec, ClassifierConfig.of(spec.files())));

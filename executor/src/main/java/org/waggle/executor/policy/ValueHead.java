@@ -18,6 +18,7 @@ public record ValueHead(int values, boolean hasBias) {
         List<Objective> objectives = recipe.phases().stream()
                 .filter(phase -> phase.model().equals(model))
                 .map(PhaseRecipe::objective)
+                .filter(Objective::trainsValueHead)
                 .toList();
         return new ValueHead(
                 objectives.stream().mapToInt(Objective::values).max().orElse(0),

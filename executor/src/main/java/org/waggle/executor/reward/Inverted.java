@@ -63,4 +63,9 @@ public record Inverted(@Doc("Reward to invert.") Reward reward) implements Rewar
     public void validate(Problem problem) {
         reward.validate(problem);
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return reward.supports(mediaType);
+    }
 }

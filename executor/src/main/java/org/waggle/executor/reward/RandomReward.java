@@ -44,4 +44,9 @@ public record RandomReward(
     private double drawn(Seed seed, Completion completion) {
         return seed.at(completion.sample()).uniform() < probability ? 1 : 0;
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

@@ -3,16 +3,27 @@ package org.waggle.executor.rollout;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.StepContext;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.score.ScoreWorker;
 
 /** A rollout that keeps what its sampler hands over. */
 public final class CollectedRollout implements Sampler.Rollout {
@@ -20,6 +31,10 @@ public final class CollectedRollout implements Sampler.Rollout {
     private final Optional<DecodingSession> policy;
     private final Generator generator;
     private final List<List<Completion>> completions = new ArrayList<>();
+
+    private final List<Map<String, Double>> costs = new ArrayList<>();
+    private @Nullable ScoreWorker scorer;
+    private List<Group> groups = List.of();
 
     /** A rollout of some requests, with nothing finished. */
     public CollectedRollout(List<Sampler.Request> requests, DecodingSession policy) {
@@ -31,6 +46,7 @@ public final class CollectedRollout implements Sampler.Rollout {
         this.requests = List.copyOf(requests);
         this.policy = policy;
         requests.forEach(request -> completions.add(new ArrayList<>()));
+        requests.forEach(request -> costs.add(new TreeMap<>()));
     }
 
     /**
@@ -68,12 +84,53 @@ public final class CollectedRollout implements Sampler.Rollout {
 
     @Override
     public DecodingSession policy() {
-        return policy.orElseThrow(() -> new IllegalStateException("Inference servers have no decoding session"));
+        return policy.orElseThrow(() -> new IllegalStateException("This policy has no decoding session"));
     }
 
     @Override
     public Generator generator() {
         return generator;
+    }
+
+    /** Lets the sampler score candidates as members of these groups, one for each request. */
+    void scoreWith(ScoreWorker worker, List<Group> empty) {
+        scorer = worker;
+        groups = empty;
+    }
+
+    private ScoreWorker scorer() {
+        return Objects.requireNonNull(scorer, "usesRewards() must return true");
+    }
+
+    @Override
+    public double[] score(int request, List<Completion> candidates) {
+        spent(request, "reward_calls", candidates.size());
+        return scorer().score(groups.get(request).with(candidates)).rewards();
+    }
+
+    @Override
+    public List<Sampler.WeightedReward> rewards() {
+        Composer composer = scorer().composer().component();
+        return scorer().channels().rewards().entrySet().stream()
+                .map(channel -> new Sampler.WeightedReward(
+                        channel.getKey(),
+                        channel.getValue(),
+                        composer.linearWeight(channel.getKey())
+                                .orElseThrow(() ->
+                                        RunException.input("Invalid composer: must be weighted-sum, because the sampler"
+                                                + " differentiates the reward"))))
+                .filter(channel -> channel.weight() != 0)
+                .toList();
+    }
+
+    @Override
+    public StepContext step() {
+        return scorer().channels().context();
+    }
+
+    @Override
+    public void spent(int request, String name, double amount) {
+        costs.get(request).merge(name, amount, Double::sum);
     }
 
     @Override
@@ -83,10 +140,20 @@ public final class CollectedRollout implements Sampler.Rollout {
 
     /** What was handed over, [requests][completions], in the order of their sample indices. */
     public List<List<Completion>> completions() {
-        return completions.stream()
-                .map(each -> each.stream()
+        return IntStream.range(0, completions.size())
+                .mapToObj(request -> completions.get(request).stream()
                         .sorted(Comparator.comparingInt(Completion::sample))
+                        .map(completion -> withCosts(completion, request))
                         .toList())
                 .toList();
+    }
+
+    private Completion withCosts(Completion completion, int request) {
+        Completion noted = completion;
+        for (Map.Entry<String, Double> cost : costs.get(request).entrySet()) {
+            double share = cost.getValue() / completions.get(request).size();
+            noted = noted.with(LoggedMetrics.PREFIX + "cost/" + cost.getKey(), Double.toString(share));
+        }
+        return noted;
     }
 }

@@ -20,6 +20,10 @@ public record PromptRoom(ModelSpec model, SamplingSettings settings) {
      */
     public int[] tokens(Prompts prompts, Problem problem) {
         int[] prompt = prompts.tokens(problem);
+        model.media().ifPresent(media -> {
+            media.validate(settings);
+            media.validate(prompt);
+        });
         int longest = model.shape().maxPositions();
         int drawn = settings.maxTokens();
         if (prompt.length == 0 || prompt.length + drawn > longest) {

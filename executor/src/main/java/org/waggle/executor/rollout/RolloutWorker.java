@@ -4,11 +4,12 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
-import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
@@ -16,6 +17,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
@@ -27,39 +29,41 @@ import org.waggle.executor.tokenizer.Prompts;
  * @param runSeed seed of the run, for the task
  * @param drawSeed seed of the draws; a token's draw is keyed by (step, node, place of the problem, sample, token)
  * @param slots sequences decoded at once
+ * @param scorer scores candidates; null unless the sampler uses rewards
  */
 public record RolloutWorker(
-        Guarded<Task> task, Split split, GroupSampler sampler, Seed runSeed, Seed drawSeed, int slots)
+        Guarded<Task> task,
+        Split split,
+        GroupSampler sampler,
+        Seed runSeed,
+        Seed drawSeed,
+        int slots,
+        @Nullable ScoreWorker scorer)
         implements Serializable {
+
+    /** A worker whose sampler calls no reward. */
+    public RolloutWorker(
+            Guarded<Task> task, Split split, GroupSampler sampler, Seed runSeed, Seed drawSeed, int slots) {
+        this(task, split, sampler, runSeed, drawSeed, slots, null);
+    }
 
     /** The groups that were asked for, in the order of the requests. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
-        List<Sampler.Request> requests = requests(policy.spec(), policy.prompts(), wanted);
-        int longest = sampler.longestPrompt(policy.spec(), requests);
-        try (DecodingSession session =
-                policy.decoding(slots, longest + sampler.settings().maxTokens())) {
-            return sample(policy.spec(), new CollectedRollout(requests, session), version, wanted);
-        }
+        return sampling().run(policy, version, ids(wanted), requests(policy.spec(), policy.prompts(), wanted));
     }
 
     /** Samples the groups from a generator, without loading the model's weights. */
     public List<Group> run(ModelSpec model, Generator generator, long version, List<RolloutRequest> wanted) {
-        List<Sampler.Request> requests = requests(model, TokenizerCache.prompts(model), wanted);
-        return sample(model, new CollectedRollout(requests, Optional.empty(), generator), version, wanted);
+        return sampling()
+                .run(model, generator, version, ids(wanted), requests(model, TokenizerCache.prompts(model), wanted));
     }
 
-    private List<Group> sample(ModelSpec model, CollectedRollout rollout, long version, List<RolloutRequest> wanted) {
-        List<Sampler.Request> requests = rollout.requests();
-        List<Group> empty = IntStream.range(0, wanted.size())
-                .mapToObj(i -> new Group(
-                        wanted.get(i).group(),
-                        requests.get(i).problem(),
-                        requests.get(i).prompt(),
-                        version,
-                        sampler.settings(),
-                        List.of()))
-                .toList();
-        return sampler.sample(model, rollout, empty);
+    private GroupSampling sampling() {
+        return new GroupSampling(sampler, slots, Optional.ofNullable(scorer));
+    }
+
+    private static List<GroupId> ids(List<RolloutRequest> wanted) {
+        return wanted.stream().map(RolloutRequest::group).toList();
     }
 
     private List<Sampler.Request> requests(ModelSpec model, Prompts prompts, List<RolloutRequest> wanted) {

@@ -36,8 +36,10 @@ record SamplerCheck(Guarded<Sampler> sampler, int maxTokens) {
                 about);
         for (int token = 0; token < completion.length(); token++) {
             float logp = completion.trace().logpPolicy()[token];
+            // A denoising loss is first computed by the trainer.
+            boolean hasNoLikelihood = Float.isNaN(logp) && completion.output().isPresent();
             sampler.check(
-                    Float.isFinite(logp) || !completion.trace().trained()[token],
+                    Float.isFinite(logp) || !completion.trace().trained()[token] || hasNoLikelihood,
                     "log-probability " + logp,
                     "must be finite for every trained token",
                     about);

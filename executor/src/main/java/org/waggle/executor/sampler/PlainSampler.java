@@ -1,7 +1,6 @@
 package org.waggle.executor.sampler;
 
 import java.util.stream.IntStream;
-import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Origin;
@@ -33,10 +32,7 @@ public record PlainSampler(
             Generator.Sequence sequence = rollout.generator().open(prompt);
             sequence.next(new int[0], settings, request.seed().at(sample), turn -> {
                 sequence.close();
-                rollout.finished(
-                        index,
-                        new Completion(
-                                sample, turn.tokens(), turn.text(), turn.trace(), turn.stop(), origin, turn.extra()));
+                rollout.finished(index, turn.as(sample, origin));
             });
         }
     }
@@ -44,5 +40,10 @@ public record PlainSampler(
     @Override
     public boolean needsDecodingSession() {
         return false;
+    }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
     }
 }

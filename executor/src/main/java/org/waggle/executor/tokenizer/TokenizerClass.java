@@ -14,7 +14,8 @@ enum TokenizerClass {
     DEBERTA("DebertaV2Tokenizer", "deberta-v2"),
     ROBERTA("RobertaTokenizer", "roberta"),
     XLM_ROBERTA("XLMRobertaTokenizer", "xlm-roberta"),
-    GPT2("GPT2Tokenizer", "gpt2");
+    GPT2("GPT2Tokenizer", "gpt2"),
+    CLIP("CLIPTokenizer", "clip");
 
     /** Key of the class's name in {@code tokenizer_config.json} or {@code config.json}. */
     static final String KEY = "tokenizer_class";
@@ -72,6 +73,7 @@ enum TokenizerClass {
             case BERT, DISTILBERT -> "cls=[CLS] sep=[SEP] pad=[PAD] unk=[UNK] mask=[MASK]";
             case DEBERTA -> "bos=[CLS] eos=[SEP] cls=[CLS] sep=[SEP] pad=[PAD] unk=[UNK] mask=[MASK]";
             case ROBERTA, XLM_ROBERTA -> "bos=<s> eos=</s> cls=<s> sep=</s> pad=<pad> unk=<unk> mask=<mask>";
+            case CLIP -> "bos=<|startoftext|> eos=<|endoftext|> unk=<|endoftext|> pad=<|endoftext|>";
             case GPT2 -> "bos=<|endoftext|> eos=<|endoftext|> unk=<|endoftext|>";
         };
         Map<String, String> byKey = new TreeMap<>();

@@ -20,6 +20,8 @@ final class VocabularyFiles {
     private static final String POST_PROCESSOR = "post_processor";
     private static final String PREFIX_SPACE = "add_prefix_space";
 
+    private static final String CLIP_WORDS = "'s|'t|'re|'ve|'m|'ll|'d|[\\p{L}]+|[\\p{N}]|[^\\s\\p{L}\\p{N}]+";
+
     private final TokenizerClass type;
     private final Map<String, String> files;
     private final ObjectNode config;
@@ -36,7 +38,7 @@ final class VocabularyFiles {
     static List<String> sources(TokenizerClass type) {
         return switch (type) {
             case BERT, DISTILBERT -> List.of(WORD_PIECES);
-            case ROBERTA, GPT2 -> List.of(VOCABULARY, MERGES);
+            case ROBERTA, GPT2, CLIP -> List.of(VOCABULARY, MERGES);
             case DEBERTA, XLM_ROBERTA -> List.of(Tokenizer.RULES_FILE);
         };
     }
@@ -51,6 +53,7 @@ final class VocabularyFiles {
         Optional<ObjectNode> rules = switch (type) {
             case BERT, DISTILBERT -> isStored ? reconfigured(NORMALIZER, normalizer()) : wordPiece();
             case ROBERTA, GPT2 -> isStored ? reconfigured(PRE_TOKENIZER, prefixSpace()) : bytePairs();
+            case CLIP -> isStored ? Optional.empty() : bytePairs().map(this::asClip);
             case DEBERTA, XLM_ROBERTA -> Optional.empty();
         };
         return rules.map(JsonNode::toString);
@@ -101,6 +104,25 @@ final class VocabularyFiles {
             rules.set(POST_PROCESSOR, bytes.deepCopy().setAll(delimiters("RobertaProcessing", vocabulary, VOCABULARY)));
         }
         return Optional.of(rules);
+    }
+
+    /** CLIP lowercases, drops whitespace, and marks the ends of words instead. */
+    private ObjectNode asClip(ObjectNode rules) {
+        ObjectNode model = (ObjectNode) rules.get("model");
+        ObjectNode vocabulary = (ObjectNode) model.get("vocab");
+        model.put("continuing_subword_prefix", "").put("end_of_word_suffix", "</w>");
+        model.set("unk_token", token("unk_token", vocabulary, VOCABULARY).get(0));
+        ObjectNode normalizer = stage("Sequence");
+        normalizer.putArray("normalizers").add(stage("NFC")).add(stage("Lowercase"));
+        ObjectNode words = stage("Split").put("behavior", "Removed").put("invert", true);
+        words.putObject("pattern").put("Regex", CLIP_WORDS);
+        ObjectNode splitter = stage("Sequence");
+        splitter.putArray("pretokenizers").add(words).add(rules.get(PRE_TOKENIZER));
+        ObjectNode delimiters =
+                stage("RobertaProcessing").put("trim_offsets", false).put(PREFIX_SPACE, false);
+        delimiters.set("cls", token("bos_token", vocabulary, VOCABULARY));
+        delimiters.set("sep", token("eos_token", vocabulary, VOCABULARY));
+        return rules.setAll(Map.of(NORMALIZER, normalizer, PRE_TOKENIZER, splitter, POST_PROCESSOR, delimiters));
     }
 
     private ObjectNode normalizer() {

@@ -30,7 +30,8 @@ final class CudaBranches extends TorchPolicy {
         return SCRIPTS.computeIfAbsent(policy.script(), original -> {
             Map<String, String> files = new HashMap<>(
                     shape() instanceof NetworkShape general
-                            ? TorchArchive.script(general.network().script(), ABSENT)
+                            ? TorchArchive.script(
+                                    TorchArchive.NETWORK_API, general.network().script(), ABSENT)
                             : TorchArchive.script(ABSENT));
             files.replaceAll((name, text) -> text.replace(".is_cuda", ".is_cpu"));
             files.compute("query_blocks", (name, text) -> replaced(text, "return 512", "return 7"));

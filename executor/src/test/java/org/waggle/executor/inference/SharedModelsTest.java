@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelHost;
+import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.PolicyCache;
 
 class SharedModelsTest {
@@ -21,7 +22,7 @@ class SharedModelsTest {
         return new SharedModels(new ModelHost.Fixed(storage, gpu), cache);
     }
 
-    private PolicyCache.Held hold() {
+    private PolicyCache.Held<OpenPolicy> hold() {
         return on(OptionalInt.empty()).hold("judge", 1, files -> {
             loads++;
             return new ModelLoader(files).read("src/test/resources/golden/models/qwen3", ModelChoice.NEWEST);
@@ -47,7 +48,7 @@ class SharedModelsTest {
     @Test
     void anotherRunClosesOnlyModelsThatAreNotInUse() {
         cache.enter("first");
-        PolicyCache.Held held = hold();
+        PolicyCache.Held<OpenPolicy> held = hold();
         cache.enter("second");
         cache.enter("first");
         hold().close();

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
@@ -16,6 +17,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 final class Columns {
     private static final String PROMPTS = "prompts";
     private static final String COMPLETIONS = "completions";
+    private static final String OUTPUTS = "outputs";
     private static final String ANSWER = "answer";
 
     private Columns() {}
@@ -44,7 +46,20 @@ final class Columns {
         }
         fill(columns, PROMPTS, group, completion -> group.problem().prompt());
         fill(columns, COMPLETIONS, group, Completion::text);
+        if (hasOutputs(group)) {
+            fill(
+                    columns,
+                    OUTPUTS,
+                    group,
+                    completion -> completion.output().map(Attachment::uri).orElse(null));
+        }
         return columns;
+    }
+
+    /** Returns whether the column {@code outputs} holds the completions' outputs, and is not the dataset's own. */
+    static boolean hasOutputs(Group group) {
+        return group.completions().stream()
+                .anyMatch(completion -> completion.output().isPresent());
     }
 
     /** Returns the dataset's own columns with their JSON types, each repeated for every completion. */

@@ -59,4 +59,9 @@ public record HttpReward(
             throw new RunException(e.kind(), service.redact(String.valueOf(e.getMessage())));
         }
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

@@ -36,6 +36,7 @@ final class PythonProcess {
             "user_code",
             "columns",
             "threads",
+            "outputs",
             "randomness",
             "rewards",
             "schemas",

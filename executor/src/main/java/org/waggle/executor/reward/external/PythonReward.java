@@ -20,8 +20,8 @@ import org.waggle.common.spi.StepContext;
  * {@code prompts}, {@code completions}, {@code answer} and the problem's other columns, each a list with an entry for
  * each completion of a group, and returns a list of numbers. It gets only the keywords that its signature takes.
  */
-@Doc(
-        "A Python function f(prompts, completions, answer, **columns) that takes lists of strings and returns a list of numbers.")
+@Doc("A Python function f(prompts, completions, answer, **columns) that takes lists of strings and returns a list"
+        + " of numbers.")
 public record PythonReward(
         @Shorthand("(?s).*\\.py") @Doc("The Python file; on a cluster, every executor must be able to read it.")
         String file,
@@ -32,8 +32,8 @@ public record PythonReward(
         String executable,
 
         @Default("20")
-        @Doc(
-                "Timeout per call in seconds, after which the process is killed; keep it below engine.component-timeout-seconds.")
+        @Doc("Timeout per call in seconds, after which the process is killed; keep it below"
+                + " engine.component-timeout-seconds.")
         int timeoutSeconds)
         implements Reward {
     /** Checks what can be checked without Python. */
@@ -62,7 +62,7 @@ public record PythonReward(
     @Override
     public Scores score(Group group, StepContext context) {
         ObjectNode request = JsonNodeFactory.instance.objectNode();
-        request.put("convention", "python").put("function", function);
+        request.put("convention", "python").put("function", function).put("has_outputs", Columns.hasOutputs(group));
         request.set("text", Columns.of(group, context.optionalColumns()));
         request.set("typed", Columns.typed(group));
         Supplier<PythonProcess> start =
@@ -74,5 +74,10 @@ public record PythonReward(
     @Override
     public String toString() {
         return "function %s of %s".formatted(function, file);
+    }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
     }
 }

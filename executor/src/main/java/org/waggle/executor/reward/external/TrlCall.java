@@ -134,7 +134,7 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
                 .put("seed", seed.at(firstSample).bits())
                 // As text, so that decimals keep all their digits.
                 .put("row", group.problem().extra().getOrDefault(ReservedExtra.ROW, "{}"));
-        request.set("text", text);
+        request.put("has_outputs", Columns.hasOutputs(group)).set("text", text);
         request.set("typed", Columns.typed(group));
         request.set("arguments", TrlArguments.of(group));
         request.set("state", Json.tree(state));

@@ -80,4 +80,9 @@ public record TrlReward(
     public String toString() {
         return "reward function " + function + PythonCode.origin(file);
     }
+
+    @Override
+    public boolean supports(String mediaType) {
+        return true;
+    }
 }

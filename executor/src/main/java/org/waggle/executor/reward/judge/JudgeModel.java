@@ -104,8 +104,8 @@ public record JudgeModel(
 
     /** Calls a function with the open model, on the calling task's device. */
     <R> R use(Function<OpenPolicy, R> work) {
-        try (PolicyCache.Held held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
-            return work.apply(held.policy());
+        try (PolicyCache.Held<OpenPolicy> held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
+            return work.apply(held.model());
         }
     }
 }

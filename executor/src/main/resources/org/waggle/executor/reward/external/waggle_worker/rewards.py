@@ -14,6 +14,7 @@ from typing import Any
 
 from waggle_worker.columns import accepted, columns_of
 from waggle_worker.errors import UsageError
+from waggle_worker.outputs import output_keywords
 from waggle_worker.threads import MAIN
 
 
@@ -24,6 +25,7 @@ def call_with_text(function: Callable[..., Any], request: dict[str, Any]) -> dic
         keywords = accepted(inspect.signature(function, follow_wrapped=False), {**typed, **request["text"]})
     except ValueError:  # Compiled functions may have no signature.
         keywords = request["text"]
+    keywords = {**keywords, **output_keywords(function, request)}
     return {"scores": [None if score is None else float(score) for score in MAIN.wait(function(**keywords))]}
 
 
@@ -66,6 +68,7 @@ def trl_keywords(function: Callable[..., Any], request: dict[str, Any], logs: Lo
     keywords.update(
         request["arguments"], trainer_state=TrainerState(**request["state"]), log_metric=logs.log_metric, log_extra=logs.log_extra
     )
+    keywords.update(output_keywords(function, request))
     try:
         signature = inspect.signature(function, follow_wrapped=False)
     except ValueError:  # Compiled functions may have no signature.

@@ -1,0 +1,30 @@
+package org.waggle.common.data;
+
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * Bytes that travel with a completion or a training sequence. Only the policy and its rewards decode them.
+ *
+ * @param mediaType such as {@code image/png}
+ * @param bytes owned, and never changed
+ */
+public record Attachment(String mediaType, byte[] bytes) {
+    /** The media type of a language model's completions, which have no attachments. */
+    public static final String TEXT = "text/plain";
+
+    /** Name of the attachment that is the model's output: rewards score it, and the run stores it. */
+    public static final String OUTPUT = "output";
+
+    /** Returns it as a {@code data:} URI (RFC 2397). */
+    public String uri() {
+        return "data:%s;base64,%s".formatted(mediaType, Base64.getEncoder().encodeToString(bytes));
+    }
+
+    /** Returns the bytes of all attachments together. */
+    public static long size(Map<String, Attachment> attachments) {
+        return attachments.values().stream()
+                .mapToLong(each -> each.bytes.length)
+                .sum();
+    }
+}

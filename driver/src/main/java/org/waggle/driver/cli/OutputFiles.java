@@ -1,0 +1,75 @@
+package org.waggle.driver.cli;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.data.LoggedMetrics;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Seed;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Sampler.Request;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.GroupSampling;
+import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.rollout.SingleTurns;
+import org.waggle.executor.score.ScoreWorker;
+
+/**
+ * Generates outputs into a folder, one file each, and lists them in the layout of a Hugging Face image folder.
+ *
+ * @param index the file with a line of JSON for each output; the others lie beside it
+ * @param scorer empty if there is no reward
+ */
+record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<ScoreWorker> scorer) {
+    private static final int SLOTS = 16;
+
+    /**
+     * Writes the files, and prints a line for each. The index is rewritten as it grows, so a stopped command keeps its
+     * work.
+     */
+    void write(OpenPolicy policy, List<Problem> problems, int samples, Seed seed) {
+        Guarded<Sampler> guarded = new Guarded<>("sampler", sampler, Integer.MAX_VALUE);
+        GroupSampling sampling = new GroupSampling(new SingleTurns(guarded), SLOTS, scorer);
+        List<String> lines = new ArrayList<>();
+        storage.makeFolder(index.getParent());
+        for (int i = 0; i < problems.size(); i++) {
+            Problem problem = problems.get(i);
+            int[] prompt = new PromptRoom(policy.spec(), sampler.settings()).tokens(policy.prompts(), problem);
+            Request request = new Request(problem, prompt, 0, samples, seed.at(i), 0);
+            Group group = sampling.run(policy, 0, List.of(new GroupId(1, 0, i)), List.of(request))
+                    .get(0);
+            Optional<ScoredGroup> scored = scorer.map(worker -> worker.score(group));
+            for (int place = 0; place < group.size(); place++) {
+                ObjectNode line = written(group, place, lines.size());
+                if (scored.isPresent()) {
+                    line.put("reward", scored.get().rewards()[place]);
+                }
+                lines.add(line + "\n");
+                System.out.println(line);
+            }
+            storage.replace(index, String.join("", lines).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private ObjectNode written(Group group, int place, int number) {
+        Attachment output = group.completions().get(place).output().orElseThrow();
+        String name = "%05d.%s".formatted(number, output.mediaType().replaceFirst(".*/", ""));
+        storage.replace(new Path(index.getParent(), name), output.bytes());
+        ObjectNode line = JsonNodeFactory.instance
+                .objectNode()
+                .put("file_name", name)
+                .put("text", group.problem().prompt());
+        LoggedMetrics.of(group).means().forEach(line::put);
+        return line;
+    }
+}

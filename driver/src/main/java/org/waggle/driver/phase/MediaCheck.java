@@ -1,0 +1,83 @@
+package org.waggle.driver.phase;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.ExchangeRecipe;
+import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.ModelReader;
+import org.waggle.executor.model.Models;
+
+/**
+ * Validates that the parts of a recipe work with what its model generates: text, or an attachment such as an image.
+ *
+ * @param recipe one part of a run
+ * @param mediaType of that part's model
+ */
+public record MediaCheck(Recipe recipe, String mediaType) {
+    /** Returns the first thing in a recipe that does not fit its models, or a model that a reward cannot load. */
+    public static Optional<Objection> objection(Recipe recipe, Storage storage) {
+        return recipe.parts().stream()
+                .flatMap(part -> Models.ofNodes(part, storage).stream()
+                        .flatMap(model -> new MediaCheck(part, model.spec().mediaType()).objections()))
+                .findFirst()
+                .or(() -> unreadableModel(recipe, storage));
+    }
+
+    private static Optional<Objection> unreadableModel(Recipe recipe, Storage storage) {
+        try {
+            Components.find(recipe, ModelReader.class).forEach(reader -> reader.validateModel(storage));
+            return Optional.empty();
+        } catch (RunException e) {
+            return Optional.of(new Objection("rewards", String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Stream<Objection> objections() {
+        Map<String, Boolean> fits = new LinkedHashMap<>();
+        recipe.rewards().forEach((name, reward) -> fits.put("rewards." + name, reward.supports(mediaType)));
+        recipe.evaluators().forEach((name, evaluator) -> fits.put("evaluators." + name, evaluator.supports(mediaType)));
+        fits.put("task", recipe.task().supports(mediaType));
+        fits.put("environment", isText() || !recipe.hasEnvironment());
+        fits.put("exchange", isText() || recipe.exchange() instanceof ExchangeRecipe.None);
+        fits.put("rollouts", isText() || recipe.rollouts() instanceof RolloutsRecipe.Local);
+        recipe.phases().forEach(phase -> add(phase, "phases." + phase.name(), fits));
+        return fits.entrySet().stream()
+                .filter(entry -> !entry.getValue())
+                .map(entry -> new Objection(entry.getKey(), unsupported(entry.getKey(), mediaType)));
+    }
+
+    /** Returns the message for a key or an option whose value does not work with a model's outputs. */
+    public static String unsupported(String key, String mediaType) {
+        return "Invalid %s: it does not work with a model that generates %s (docs/diffusion.md lists what does for images)"
+                .formatted(key, mediaType.equals(Attachment.TEXT) ? "text" : mediaType);
+    }
+
+    private void add(PhaseRecipe phase, String key, Map<String, Boolean> fits) {
+        fits.put(
+                key, isText() || phase instanceof Supervised || phase.sampling().isPresent());
+        fits.put(key + ".task", phase.task().supports(mediaType));
+        fits.put(
+                key + ".objective",
+                phase.objective().supports(mediaType)
+                        && (isText() || !phase.objective().trainsValueHead()));
+        phase.rewards().forEach((name, reward) -> fits.put(key + ".rewards." + name, reward.supports(mediaType)));
+        if (phase instanceof Reinforcement rl) {
+            fits.put(key + ".sampler", rl.sampler().supports(mediaType));
+            fits.put(key + ".advantage", rl.advantage().supports(mediaType));
+            fits.put(key + ".allocator", isText() || !rl.allocator().usesGradientNorms(0));
+        }
+    }
+
+    private boolean isText() {
+        return mediaType.equals(Attachment.TEXT);
+    }
+}

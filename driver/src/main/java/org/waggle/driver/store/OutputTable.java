@@ -1,0 +1,57 @@
+package org.waggle.driver.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.hadoop.fs.Path;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.MessageTypeParser;
+import org.waggle.common.data.Group;
+
+/**
+ * The outputs of completions that are not text, one row each. It lies beside the table of samples, is partitioned in
+ * the same way, and joins it on {@code group_id} and {@code sample}.
+ *
+ * @param rollouts the table of samples
+ */
+public record OutputTable(RolloutTable rollouts) {
+    /** Name of its folder, and of its view in SQL. */
+    public static final String NAME = "outputs";
+
+    static final MessageType SCHEMA = MessageTypeParser.parseMessageType("""
+        message output {
+          required binary group_id (STRING);
+          required int32 sample;
+          required binary media_type (STRING);
+          required binary content;
+        }
+        """);
+
+    /** Returns its files, step by step. */
+    public RolloutTable files() {
+        return new RolloutTable(rollouts.storage(), new Path(rollouts.root().getParent(), NAME));
+    }
+
+    /** Returns a Spark SQL query for its rows, which has none if the run sampled only text. */
+    public String query() {
+        return files().steps().isEmpty()
+                ? "SELECT '' AS group_id, 0 AS sample, '' AS media_type, X'' AS content, 0 AS step WHERE false"
+                : files().query();
+    }
+
+    /** Writes one task's file of a step, unless its groups have no outputs. */
+    public void write(int step, int part, List<Group> groups) {
+        List<Consumer<RowConsumer>> rows = new ArrayList<>();
+        groups.forEach(group -> group.completions()
+                .forEach(completion -> completion
+                        .output()
+                        .ifPresent(output -> rows.add(out ->
+                                out.row(() -> out.text("group_id", group.id().toString())
+                                        .integer("sample", completion.sample())
+                                        .text("media_type", output.mediaType())
+                                        .bytes("content", output.bytes()))))));
+        if (!rows.isEmpty()) {
+            ParquetRows.write(rollouts.storage(), files().part(step, part), SCHEMA, rows.iterator());
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.waggle.executor.model;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Plugin;
+
+/** A plugin that reads model folders other than those of transformers' language models, also from the Hub. */
+public interface ModelFormat extends Plugin {
+    /** Returns the file at the top of a folder that {@link #recognizes} reads. */
+    String marker();
+
+    /** Returns whether a folder that has the {@link #marker} is of this format. */
+    boolean recognizes(ModelFolder folder);
+
+    /** Returns glob patterns for a folder's files besides the weights, which are downloaded first. */
+    List<String> metadata();
+
+    /**
+     * Returns all files that are read, given a folder with its {@link #metadata}. Weight files need not exist yet.
+     *
+     * @throws RunException if the model is unsupported
+     */
+    List<String> files(ModelFolder folder);
+
+    /**
+     * Reads a folder's configuration as a policy.
+     *
+     * @param random seed of new random weights; empty to use and validate those in the folder
+     * @throws RunException if the folder is damaged or unsupported
+     */
+    Model open(ModelFolder folder, String name, Optional<Seed> random);
+
+    @Override
+    default void register(ComponentRegistry registry) {}
+
+    /** Returns the formats on the class path. */
+    static List<ModelFormat> installed() {
+        return Plugin.installed().stream()
+                .filter(ModelFormat.class::isInstance)
+                .map(ModelFormat.class::cast)
+                .toList();
+    }
+
+    /** Returns the format of a folder; empty for a language model, an adapter, or no model at all. */
+    static Optional<ModelFormat> of(ModelFolder folder) {
+        return installed().stream()
+                .filter(format -> folder.has(format.marker()) && format.recognizes(folder))
+                .findFirst();
+    }
+}

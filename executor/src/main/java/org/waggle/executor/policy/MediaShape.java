@@ -1,0 +1,164 @@
+package org.waggle.executor.policy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.DecodingMemory;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.Policy;
+
+/**
+ * A model whose output is an {@link Attachment} instead of text, such as a diffusion model. One step of its generation
+ * is a token, and its {@link Policy#generator} samples. It has no value head.
+ */
+public interface MediaShape extends ModelShape {
+    /**
+     * Weights that belong to the model and are never trained.
+     *
+     * @param parameters in the order of the flat vector that {@code weights} reads
+     */
+    record Frozen(List<Parameter> parameters, InitialWeights weights) {}
+
+    /** Returns the media type of its outputs. */
+    String mediaType();
+
+    /** Returns the path of the trained weights' file in a model folder. */
+    String weightsFile();
+
+    /** Returns the other weights of a complete model folder, by the path of their file. */
+    SortedMap<String, Frozen> frozen();
+
+    /** Returns the files of the tokenizer that reads its prompts. */
+    Map<String, String> tokenizerFiles();
+
+    /**
+     * Returns this model with a prompt format.
+     *
+     * @throws RunException if it does not support the format
+     */
+    MediaShape with(PromptRecipe prompts);
+
+    /** Returns the number of steps that it is usually sampled with. */
+    int usualSteps();
+
+    /**
+     * Validates a prompt.
+     *
+     * @throws RunException if the model cannot read all of it
+     */
+    void validate(int[] prompt);
+
+    /**
+     * Validates sampling settings.
+     *
+     * @throws RunException if one does not apply to this model
+     */
+    void validate(SamplingSettings settings);
+
+    /**
+     * Returns the SFT example of a prompt, with one trained token.
+     *
+     * @param completion refers to the example, or holds it in a text encoding
+     * @throws RunException if that cannot be read
+     */
+    TrainingSequence demonstration(int[] prompt, String completion, Seed seed);
+
+    /** Returns how much of {@code micro-batch-tokens} one evaluation of the network uses. */
+    int tokensPerStep();
+
+    /** Estimates the bytes of activations that a backward pass through one evaluation of the network keeps. */
+    long bytesPerStep();
+
+    @Override
+    default int vocabulary() {
+        return 1;
+    }
+
+    @Override
+    default int hidden() {
+        return 1;
+    }
+
+    /** Prompts and steps have limits of their own, which {@link #validate} enforces. */
+    @Override
+    default int maxPositions() {
+        return 1 << 20;
+    }
+
+    @Override
+    default boolean hasLmHead() {
+        return true;
+    }
+
+    @Override
+    default boolean tiedEmbeddings() {
+        return false;
+    }
+
+    @Override
+    default int values() {
+        return 0;
+    }
+
+    @Override
+    default ModelShape withValues(int outputs) {
+        return this;
+    }
+
+    @Override
+    default ModelShape withValueBias() {
+        return this;
+    }
+
+    @Override
+    default ModelShape asClassifier(int outputs) {
+        throw RunException.input("Cannot train a reward model from a model that generates %s", mediaType());
+    }
+
+    @Override
+    default ModelShape probe() {
+        throw new IllegalStateException("Only language models are probed");
+    }
+
+    @Override
+    default ActivationMemory activationMemory(Precision precision) {
+        return new ActivationMemory() {
+            @Override
+            public long layers(Activations activations, long tokens) {
+                return Math.max(1, tokens / tokensPerStep()) * bytesPerStep();
+            }
+
+            @Override
+            public long widened() {
+                return 0;
+            }
+
+            @Override
+            public long head(long tokens) {
+                return 0;
+            }
+        };
+    }
+
+    @Override
+    default GpuMemory gpuMemory(Precision precision) {
+        return GpuMemory.linear(this, precision, bytesPerStep() / tokensPerStep());
+    }
+
+    /** Without a backward pass, only the skip connections and one block's activations are alive. */
+    @Override
+    default DecodingMemory decodingMemory(Precision precision) {
+        return new DecodingMemory(0, bytesPerStep() / 4, 0);
+    }
+}

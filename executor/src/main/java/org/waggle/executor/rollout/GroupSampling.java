@@ -1,0 +1,55 @@
+package org.waggle.executor.rollout;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.Generator;
+import org.waggle.common.spi.Sampler;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.score.ScoreWorker;
+
+/**
+ * Samples groups for prompts that are tokenized already.
+ *
+ * @param slots sequences generated at once
+ * @param scorer scores candidates for a sampler that {@link Sampler#usesRewards}
+ */
+public record GroupSampling(GroupSampler sampler, int slots, Optional<ScoreWorker> scorer) {
+    /** Returns a group for each request, with the id at the same index. */
+    public List<Group> run(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
+        Optional<Generator> own = policy.policy().generator(slots);
+        if (own.isPresent()) {
+            return run(policy.spec(), own.get(), version, ids, requests);
+        }
+        int longest = sampler.longestPrompt(policy.spec(), requests);
+        try (DecodingSession session =
+                policy.decoding(slots, longest + sampler.settings().maxTokens())) {
+            return sample(policy.spec(), new CollectedRollout(requests, session), version, ids);
+        }
+    }
+
+    /** As above, from a generator. */
+    List<Group> run(
+            ModelSpec model, Generator generator, long version, List<GroupId> ids, List<Sampler.Request> requests) {
+        return sample(model, new CollectedRollout(requests, Optional.empty(), generator), version, ids);
+    }
+
+    private List<Group> sample(ModelSpec model, CollectedRollout rollout, long version, List<GroupId> ids) {
+        List<Sampler.Request> requests = rollout.requests();
+        List<Group> empty = IntStream.range(0, ids.size())
+                .mapToObj(i -> new Group(
+                        ids.get(i),
+                        requests.get(i).problem(),
+                        requests.get(i).prompt(),
+                        version,
+                        sampler.settings(),
+                        List.of()))
+                .toList();
+        scorer.ifPresent(worker -> rollout.scoreWith(worker, empty));
+        return sampler.sample(model, rollout, empty);
+    }
+}
