@@ -410,6 +410,7 @@
                 <dependency>org.waggle:waggle-plugins</dependency>
                 <!-- Found by its service file. -->
                 <dependency>org.waggle:waggle-agents</dependency>
+                <dependency>org.waggle:waggle-flow</dependency>
                 <dependency>org.waggle:waggle-gym</dependency>
                 <dependency>org.waggle:waggle-remote</dependency>
                 <dependency>org.waggle:waggle-sql</dependency>

@@ -11,6 +11,7 @@
   <!-- A new plugin is named twice, here and below; nowhere else. -->
   <modules>
     <module>agents</module>
+    <module>flow</module>
     <module>gym</module>
     <module>ml</module>
     <module>remote</module>
@@ -22,6 +23,7 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-agents</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version></dependency>

@@ -24,6 +24,7 @@ NOT_RUN_HERE = {
     "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
     "deploy/base.sh": "needs root and Docker",
     "integration-tests/benchmarks/aggregation.py": "a timing that needs an idle machine",
+    "integration-tests/benchmarks/diffusion_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/python_reward.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/tool_step.py": "a timing that needs an idle machine",

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -30,6 +29,7 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.flow.FlowPlugin;
 import org.waggle.integration.component.RecordingObjective;
 import org.yaml.snakeyaml.Yaml;
 
@@ -45,8 +45,9 @@ class EveryMethodIT {
 
     /** All rows end with the same message, so a query that groups by that message alone merges them. */
     private static final String CONVERSATION = """
-            [{"role": "system", "content": "Count."}, {"role": "user", "content": "Take %1$d."}, \
-            {"role": "assistant", "content": "Took %1$d."}, {"role": "user", "content": "Add one."}]""";
+        [{"role": "system", "content": "Count."}, {"role": "user", "content": "Take %1$d."}, \
+        {"role": "assistant", "content": "Took %1$d."}, {"role": "user", "content": "Add one."}]\
+        """;
 
     private static final Pattern ALL_TURNS =
             Pattern.compile("(?s).*Count\\..+Take (\\d)\\..+Took \\1\\..+Add one\\..+");
@@ -62,17 +63,20 @@ class EveryMethodIT {
         writeRows("PAIRS", row -> reply("chosen", row + 1) + ", " + reply("rejected", row));
         writeRows("LABELLED", row -> reply("completion", row + row % 2) + ", \"label\": " + (row % 2 == 1));
         train("warm-up", withPaths("""
-                models: {policy: "%s"}
-                task: DEMONSTRATIONS
-                rewards: alternating
-                evaluators: {}
-                engine: {lanes: 1, threads-per-lane: 1, shards: 1, precision: float32}
-                phases: [{type: sft, steps: %d, batch-size: 8, optimizer: {learning-rate: 0.02}}]
-                """.formatted(RANDOM_MODEL, WARM_UP_STEPS)));
+            models: {policy: "%s"}
+            task: DEMONSTRATIONS
+            rewards: alternating
+            evaluators: {}
+            engine: {lanes: 1, threads-per-lane: 1, shards: 1, precision: float32}
+            phases: [{type: sft, steps: %d, batch-size: 8, optimizer: {learning-rate: 0.02}}]
+            """.formatted(RANDOM_MODEL, WARM_UP_STEPS)));
     }
 
-    static Set<String> methods() {
-        return COMPONENTS.methods().keySet();
+    /** {@link DiffusionIT} and the parity suite train those for images. */
+    static List<String> methods() {
+        return COMPONENTS.methods().keySet().stream()
+                .filter(method -> FlowPlugin.class.getResource("methods/" + method + ".yaml") == null)
+                .toList();
     }
 
     @ParameterizedTest
@@ -102,12 +106,12 @@ class EveryMethodIT {
         String data = Map.of("sft", "DEMONSTRATIONS", "pairs", "PAIRS", "labelled", "LABELLED")
                 .getOrDefault(phaseType(method), "PROMPTS");
         ObjectNode recipe = yaml(withPaths("""
-                models: {policy: MODEL}
-                task: %s
-                rewards: {main: alternating}
-                evaluators: {}
-                engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, shards: 1, precision: float32}
-                """.formatted(data)));
+            models: {policy: MODEL}
+            task: %s
+            rewards: {main: alternating}
+            evaluators: {}
+            engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, shards: 1, precision: float32}
+            """.formatted(data)));
         recipe.setAll(needs.withObjectProperty("recipe"));
         recipe.putArray("phases")
                 .addAll(needs.withArrayProperty("before"))

@@ -109,6 +109,26 @@ class ExecutorKillIT {
         }
     }
 
+    @Test
+    void oneOfTwoThatTrainAFlowModelCostsNoCheckpoint() throws IOException {
+        String recipe = Waggle.recipe(folder, "digits.yaml", "", "");
+        RunFiles expected = Waggle.trained(recipe, folder.resolve("digits"));
+        RunFiles run = new RunFiles(folder.resolve("digits-killed"));
+        Path killed = folder.resolve("digits.killed");
+        List<String> command =
+                new ArrayList<>(List.of("train", recipe, "--run", run.root().toString()));
+        command.addAll(Objects.requireNonNull(cluster).settings(2));
+        command.addAll(Assassin.options(killed, List.of(new Order(3, "gradient", 0, Victim.RUNNER))));
+
+        Waggle.Outcome outcome = Waggle.run(command.toArray(String[]::new));
+
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(outcome.out()).doesNotContain(FELL_BACK);
+        assertThat(Files.readString(killed)).endsWith(" 1\n");
+        assertThat(run.denoiser(4)).isEqualTo(expected.denoiser(4));
+        assertThat(run.rollouts()).isEqualTo(expected.rollouts());
+    }
+
     /** By the signal that machines send which are to be taken away. */
     @ParameterizedTest
     @CsvSource({"2, gradient", "5, update", "6, rollout"})

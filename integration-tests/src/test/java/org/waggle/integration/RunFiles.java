@@ -44,6 +44,11 @@ record RunFiles(java.nio.file.Path root) {
         return Files.readAllBytes(checkpoint(step).resolve(node + "/model.safetensors"));
     }
 
+    /** The transformer of a flow model. */
+    byte[] denoiser(int step) throws IOException {
+        return Files.readAllBytes(checkpoint(step).resolve("policy/transformer/diffusion_pytorch_model.safetensors"));
+    }
+
     java.nio.file.Path checkpoint(int step) {
         return root.resolve("checkpoints/step-%06d".formatted(step));
     }

@@ -1,0 +1,1 @@
+"""Diffusion and flow models against diffusers, and image rewards against transformers."""

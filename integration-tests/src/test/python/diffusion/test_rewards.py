@@ -1,0 +1,78 @@
+"""Image rewards against transformers and Pillow."""
+
+import io
+
+import numpy as np
+import pytest
+import torch
+import transformers
+from PIL import Image
+
+from diffusion.bridge import relative_error
+from diffusion.folders import save_clip
+from support.cli import from_jsonl
+
+RESNET = "microsoft/resnet-50"
+DOGS = slice(151, 269)
+
+
+def picture(height: int, width: int) -> Image.Image:
+    """Smooth random colors."""
+    coarse = np.random.default_rng(0).integers(0, 256, (6, 6, 3), dtype=np.uint8)
+    return Image.fromarray(coarse).resize((width, height), Image.Resampling.BILINEAR)
+
+
+def tensor(image: Image.Image) -> torch.Tensor:
+    return torch.tensor(np.array(image)).permute(2, 0, 1) / 255
+
+
+def normalized(image: torch.Tensor, processor) -> torch.Tensor:
+    return ((image - torch.tensor(processor.image_mean).view(3, 1, 1)) / torch.tensor(processor.image_std).view(3, 1, 1))[None]
+
+
+def test_published_classifier(pipelines, bridge, waggle):
+    model = transformers.ResNetForImageClassification.from_pretrained(pipelines(RESNET))
+    processor = transformers.ConvNextImageProcessorPil.from_pretrained(pipelines(RESNET))
+    reward = waggle.jvm.org.waggle.flow.reward.ImageClassifier(
+        RESNET, waggle.jvm.java.util.Collections.singletonList("151-268"), 0, 1
+    )
+
+    # At the processor's size, only the crop applies.
+    image = tensor(picture(256, 256)).requires_grad_()
+    expected = model(normalized(image[:, 16:-16, 16:-16], processor)).logits[0].log_softmax(0)[DOGS].logsumexp(0)
+    expected.backward()
+    score, gradient = bridge.reward(reward, "", image)
+    assert score == pytest.approx(expected.item(), abs=1e-4)
+    assert relative_error(gradient, image.grad) < 1e-2, "a ReLU near 0 may open on one side only"
+
+    # The processor rounds a resized image to bytes, which has no gradient. Waggle resizes as Pillow does floats.
+    small = picture(32, 48)
+    bands = [Image.fromarray(band.numpy()).resize((384, 256), Image.Resampling.BICUBIC) for band in tensor(small)]
+    unrounded = normalized(torch.tensor(np.array(bands)).clamp(0, 1)[:, 16:-16, 80:-80], processor)
+    two_levels = 2 / 255 / min(processor.image_std)
+    torch.testing.assert_close(unrounded, processor(small, return_tensors="pt").pixel_values, rtol=0, atol=two_levels)
+    expected = model(unrounded).logits[0].log_softmax(0)[DOGS].logsumexp(0)
+    assert bridge.reward(reward, "", tensor(small))[0] == pytest.approx(expected.item(), abs=1e-3)
+
+
+def test_clip_similarity(bridge, waggle, tmp_path):
+    folder, prompt = save_clip(tmp_path), "A red cat."
+    model, processor = transformers.CLIPModel.from_pretrained(folder), transformers.CLIPImageProcessorPil.from_pretrained(folder)
+    tokens = transformers.CLIPTokenizer.from_pretrained(folder)(prompt, return_tensors="pt")
+    image = tensor(picture(16, 16)).requires_grad_()
+    output = model(**tokens, pixel_values=normalized(image, processor))
+    expected = (output.text_embeds * output.image_embeds).sum()
+    expected.backward()
+
+    score, gradient = bridge.reward(waggle.jvm.org.waggle.flow.reward.ClipSimilarity(str(folder), "", 0.0, 1), prompt, image)
+
+    assert score == pytest.approx(expected.item(), abs=1e-4)
+    assert relative_error(gradient, image.grad) < 1e-4
+
+
+def test_jpeg_size_is_near_pillows(pipelines, waggle, tmp_path):
+    (line,) = from_jsonl(waggle("generate", pipelines("sd1"), "a cat", "--max-tokens=2", "--reward=jpeg-size", "--out", tmp_path))
+
+    file = io.BytesIO()
+    Image.open(tmp_path / line["file_name"]).save(file, "JPEG", quality=95)
+    assert line["reward"] == pytest.approx(-file.tell() / 1000, rel=0.02)

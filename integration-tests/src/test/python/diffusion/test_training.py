@@ -1,0 +1,137 @@
+"""Whole runs against the same updates written with diffusers, PEFT and PyTorch, on Waggle's noise."""
+
+import io
+import json
+import sys
+from pathlib import Path
+
+import datasets
+import numpy as np
+import pyarrow.parquet as parquet
+import pytest
+import torch
+from peft import PeftModel
+from PIL import Image
+from torch.distributions import Normal, kl_divergence
+
+from diffusion.bridge import relative_error
+from diffusion.reference import Reference
+from support.cli import SPARK, Row, from_jsonl
+
+PROMPT, GUIDANCE, GROUP, STEPS, NOISE, BETA = "a red cat", 2, 3, 3, 0.7, 0.5
+# With a large epsilon, Adam's update is proportional to the gradient instead of its sign.
+OPTIMIZER = {"learning-rate": 0.01, "epsilon": 1, "clip-norm": 1000, "schedule": {"shape": "constant", "warm-up": 0}}
+
+
+def train(waggle, folder: Path, model: Row, task: Row, phase: Row) -> Path:
+    engine = {"precision": "float32", "threads-per-lane": 1, "micro-batch-tokens": 64}
+    recipe = {
+        "seed": 5,
+        "models": {"policy": model},
+        "task": task,
+        "engine": engine,
+        "phases": [{**phase, "optimizer": OPTIMIZER}],
+    }
+    (folder / "recipe.yaml").write_text(json.dumps(recipe))
+    waggle("train", folder / "recipe.yaml", "--run", folder / "run", *SPARK)
+    return folder / "run"
+
+
+def flat(reference: Reference) -> torch.Tensor:
+    return torch.nn.utils.parameters_to_vector(reference.denoiser.parameters()).detach()
+
+
+def assert_same_update(waggle, run: Path, trained: Reference, initial: Reference) -> None:
+    waggle("export", run, "--out", run.parent / "exported")
+    exported = Reference(run.parent / "exported")
+    assert relative_error(flat(exported) - flat(initial), flat(trained) - flat(initial)) < 2e-3
+
+
+def policy_gradient_loss(bridge, policy: Reference, initial: Reference, step: int, rewards: torch.Tensor) -> torch.Tensor:
+    """Samples a group, checks its rewards, and returns Flow-GRPO's loss at a ratio of 1."""
+    seeds = [bridge.seed(5, "rollout", step, 0, 0, sample) for sample in range(GROUP)]
+    advantages = (rewards - rewards.mean()) / (rewards.std() + 1e-4)
+    latents, losses = bridge.noise(policy.shape, seeds, "initial"), []
+    for index in range(STEPS):
+        mean, std = policy.transition(STEPS, index, latents, PROMPT, NOISE)
+        with torch.no_grad():
+            anchor, _ = initial.transition(STEPS, index, latents, PROMPT, NOISE)
+            latents = mean + std * bridge.noise(policy.shape, seeds, index)
+        if std > 0:
+            logp = Normal(mean, std).log_prob(latents).flatten(1).mean(1)
+            divergence = kl_divergence(Normal(mean, std), Normal(anchor, std)).flatten(1).mean(1)
+            losses.append(BETA * divergence - advantages * (logp - logp.detach()).exp())
+    torch.testing.assert_close(policy.decode(latents).flatten(1).mean(1), rewards, rtol=0, atol=1e-3)
+    return torch.cat(losses).mean()
+
+
+def flow_grpo(steps: int) -> Row:
+    sampler = {"type": "sde", "steps": STEPS, "noise": NOISE}
+    keys = {"problems": 1, "allocator": GROUP, "sampler": sampler, "objective": {"kl-coefficient": BETA}}
+    return {"type": "flow-grpo", "steps": steps, "rewards": {"light": "brightness"}, **keys}
+
+
+@pytest.mark.parametrize("name", ["ddim", "sd1", "sd3.5"])
+def test_flow_grpo(name, pipelines, bridge, waggle, tmp_path):
+    policy, initial = Reference(pipelines(name), GUIDANCE), Reference(pipelines(name), GUIDANCE)
+    model = {"path": str(pipelines(name)), "prompts": {"type": "guided", "scale": GUIDANCE} if policy.is_conditional else "plain"}
+    run = train(waggle, tmp_path, model, {"type": "prompts", "prompts": [PROMPT], "held-out": 0}, flow_grpo(2))
+
+    optimizer = torch.optim.Adam(policy.denoiser.parameters(), lr=0.01, eps=1)
+    for step, logged in enumerate(from_jsonl((run / "metrics.jsonl").read_text()), 1):
+        rewards = parquet.read_table(run / "rollouts" / f"step={step:06}").sort_by("sample")["reward"].to_pylist()
+        optimizer.zero_grad()
+        policy_gradient_loss(bridge, policy, initial, step, torch.tensor(rewards)).backward()
+        norm = torch.nn.utils.clip_grad_norm_(policy.denoiser.parameters(), 1000)
+        assert logged["grad_norm"] == pytest.approx(norm.item(), rel=1e-3)
+        optimizer.step()
+    assert_same_update(waggle, run, policy, initial)
+
+
+@pytest.mark.parametrize("name", ["sd2", "sd3"])
+def test_denoising_loss_on_a_dataset_with_an_image_column(name, pipelines, bridge, waggle, tmp_path):
+    image = Image.fromarray(np.random.default_rng(0).integers(0, 256, (16, 16, 3), dtype=np.uint8))
+    datasets.Dataset.from_dict({"text": [PROMPT], "image": [image]}).to_parquet(tmp_path / "train.parquet")
+    model = {"path": str(pipelines(name)), "prompts": {"type": "guided", "scale": 1}}
+    task = {"path": str(tmp_path / "train.parquet"), "held-out": 0, "columns": {"prompt": "text", "completion": "image.bytes"}}
+    run = train(waggle, tmp_path, model, task, {"type": "sft", "steps": 1, "batch-size": 1})
+
+    policy, initial, seed = Reference(pipelines(name)), Reference(pipelines(name)), bridge.seed(5, "demonstration", 0, "noise")
+    with torch.no_grad():
+        clean = policy.encode(
+            torch.tensor(np.array(image)).permute(2, 0, 1)[None] / 255, bridge.noise(policy.shape, [seed], "latent")
+        )
+    noise, level = bridge.noise(policy.shape, [seed], 0), torch.tensor(seed.at("level").at(0).uniform())
+    if policy.is_flow:
+        sigma = 3 * level / (1 + 2 * level)
+        time, latents, target = 1000 * sigma, (1 - sigma) * clean + sigma * noise, noise - clean
+    else:
+        time, scheduler = (1000 * level).long(), policy.pipeline.scheduler
+        latents, target = scheduler.add_noise(clean, noise, time), scheduler.get_velocity(clean, noise, time)
+    loss = torch.nn.functional.mse_loss(policy.predict(latents, time, PROMPT), target)
+    loss.backward()
+    torch.optim.Adam(policy.denoiser.parameters(), lr=0.01, eps=1).step()
+
+    assert json.loads((run / "metrics.jsonl").read_text())["loss"] == pytest.approx(loss.item(), rel=1e-4)
+    assert_same_update(waggle, run, policy, initial)
+
+
+@pytest.mark.parametrize("name", ["sd1", "sd3"])
+def test_peft_opens_the_adapter_and_agrees_with_its_export(name, pipelines, waggle, tmp_path):
+    model = {"path": str(pipelines(name)), "adapter": {"type": "lora", "rank": 2, "targets": ["to_q", "to_v", "to_out.0"]}}
+    run = train(waggle, tmp_path, model, {"type": "prompts", "prompts": [PROMPT], "held-out": 0}, flow_grpo(2))
+    waggle("export", run, "--out", tmp_path / "exported")
+
+    adapted, initial = Reference(pipelines(name)), Reference(pipelines(name))
+    adapted.denoiser = PeftModel.from_pretrained(adapted.denoiser, run / "checkpoints/step-000002/policy").merge_and_unload()
+    assert relative_error(flat(Reference(tmp_path / "exported")) - flat(initial), flat(adapted) - flat(initial)) < 2e-3
+
+
+def test_python_reward_receives_the_images_of_the_outputs_table(pipelines, waggle, tmp_path):
+    (tmp_path / "red.py").write_text("def red(images, **_):\n    return [image.getpixel((1, 2))[0] for image in images]\n")
+    rewards = {"red": {"type": "python", "file": str(tmp_path / "red.py"), "function": "red", "executable": sys.executable}}
+    task = {"type": "prompts", "held-out": 0}
+    run = train(waggle, tmp_path, {"path": str(pipelines("ddpm"))}, task, {**flow_grpo(1), "rewards": rewards})
+
+    outputs, samples = [parquet.read_table(run / table).sort_by("sample").to_pylist() for table in ("outputs", "rollouts")]
+    assert [Image.open(io.BytesIO(row["content"])).getpixel((1, 2))[0] for row in outputs] == [row["reward"] for row in samples]

@@ -1,0 +1,19 @@
+package org.waggle.flow.denoise;
+
+import org.waggle.common.data.Seed;
+import org.waggle.flow.image.Image;
+
+/** Converts between clean latents and outputs. */
+public interface Codec {
+    /** Returns the number of values of a latent. */
+    int size();
+
+    /** Returns the output of a latent. */
+    Image decode(float[] latent);
+
+    /** Returns the gradient with respect to a latent, given that with respect to the values of its output. */
+    float[] latentGradient(float[] latent, float[] gradient);
+
+    /** Returns a latent of an image, which is first cropped and resized to the model's size. */
+    float[] encode(Image image, Seed seed);
+}

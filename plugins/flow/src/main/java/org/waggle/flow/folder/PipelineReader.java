@@ -1,0 +1,138 @@
+package org.waggle.flow.folder;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.TokenizerFiles;
+import org.waggle.flow.network.ClipText;
+import org.waggle.flow.network.DenoiserNetwork;
+import org.waggle.flow.network.Part;
+import org.waggle.flow.network.PartReader;
+import org.waggle.flow.network.Sd3Transformer;
+import org.waggle.flow.network.Unet;
+import org.waggle.flow.network.Vae;
+import org.waggle.flow.policy.DiffusionShape;
+import org.waggle.flow.policy.OutputSpace;
+import org.waggle.flow.policy.Pipeline;
+import org.waggle.flow.policy.TextConditioning;
+import org.waggle.flow.schedule.BetaScheduler;
+import org.waggle.flow.schedule.FlowScheduler;
+import org.waggle.flow.schedule.Scheduler;
+
+/** Reads the components of a diffusers folder into a model. */
+final class PipelineReader {
+    private static final Pipeline.Defaults UNCONDITIONAL = new Pipeline.Defaults(50, 1);
+    private static final Pipeline.Defaults SD = new Pipeline.Defaults(50, 7.5);
+    private static final Pipeline.Defaults SD3 = new Pipeline.Defaults(28, 7);
+
+    private final PartReader reader;
+    private final ModelIndex index;
+    private final Map<String, String> files = new TreeMap<>();
+    private final Map<String, Part> frozen = new TreeMap<>();
+    private final List<String> hints = new ArrayList<>();
+
+    PipelineReader(PartReader reader) {
+        this.reader = reader;
+        this.index = new ModelIndex(reader);
+    }
+
+    Model model(String name) {
+        files.put(ModelIndex.FILE, index.written());
+        index.smallFiles().stream()
+                .filter(file -> reader.folder().has(index.stored(file)))
+                .forEach(file -> files.put(file, reader.folder().text(index.stored(file))));
+        index.hint().ifPresent(hints::add);
+        Pipeline pipeline = switch (index.pipeline()) {
+            case ModelIndex.SD -> stableDiffusion();
+            case ModelIndex.SD3 -> stableDiffusion3();
+            default ->
+                pipeline("unet", Unet.unconditional(config("unet")), TextConditioning.NONE, betas(), UNCONDITIONAL);
+        };
+        InitialWeights weights = reader.read(
+                        index.stored(pipeline.weightsFile()),
+                        pipeline.denoiser().module())
+                .weights();
+        ModelSpec spec = new ModelSpec(
+                name, new DiffusionShape(pipeline), files, new PromptRecipe.Plain(), new AdapterRecipe.None());
+        return new Model(spec, weights, weights, hints);
+    }
+
+    private Pipeline stableDiffusion() {
+        ClipText encoder = ClipText.of(config("text_encoder"), 0);
+        DenoiserNetwork unet = Unet.conditional(config("unet"), encoder.width());
+        return pipeline("unet", unet, text(List.of(encoder)), betas(), SD);
+    }
+
+    private Pipeline stableDiffusion3() {
+        List<ClipText> encoders = Stream.of(config("text_encoder"), config("text_encoder_2"))
+                .map(config -> ClipText.of(config, config.size("projection_dim", 512)))
+                .toList();
+        TextConditioning text = text(encoders);
+        DenoiserNetwork transformer = Sd3Transformer.of(config("transformer"), encoders, text.length());
+        return pipeline("transformer", transformer, text, FlowScheduler.of(config(ModelIndex.SCHEDULER)), SD3);
+    }
+
+    private Pipeline pipeline(
+            String component,
+            DenoiserNetwork denoiser,
+            TextConditioning text,
+            Scheduler scheduler,
+            Pipeline.Defaults usual) {
+        OutputSpace space = OutputSpace.of(denoiser.latent());
+        if (index.has("vae")) {
+            Vae vae = Vae.of(config("vae"), denoiser.latent());
+            space = new OutputSpace(denoiser.latent(), vae.image(), frozen("vae", vae.module()));
+        }
+        return new Pipeline(denoiser, scheduler, text, space, ModelIndex.weights(component), frozen, usual);
+    }
+
+    private Scheduler betas() {
+        BetaScheduler scheduler = new BetaScheduler(config(ModelIndex.SCHEDULER), index.pipeline());
+        scheduler.substitution().ifPresent(hints::add);
+        return scheduler;
+    }
+
+    private TextConditioning text(List<ClipText> networks) {
+        List<TextConditioning.Encoder> encoders = new ArrayList<>();
+        for (ClipText network : networks) {
+            String suffix = encoders.isEmpty() ? "" : "_2";
+            encoders.add(new TextConditioning.Encoder(
+                    frozen("text_encoder" + suffix, network.module()), tokenizer("tokenizer" + suffix + "/")));
+        }
+        ConfigNode settings = reader.config("tokenizer/" + Tokenizer.CONFIG_FILE);
+        int length = settings.size("model_max_length");
+        if (networks.stream().anyMatch(network -> network.positions() < length)) {
+            throw settings.invalid("model_max_length", "at most the text encoders' max_position_embeddings");
+        }
+        return new TextConditioning(encoders, length);
+    }
+
+    private Map<String, String> tokenizer(String directory) {
+        Map<String, String> own = new TreeMap<>();
+        files.forEach((file, text) -> {
+            if (file.startsWith(directory)) {
+                own.put(file.substring(directory.length()), text);
+            }
+        });
+        return TokenizerFiles.completed(own, new Path(reader.folder().folder(), directory));
+    }
+
+    private Part frozen(String component, ModuleDefinition module) {
+        return frozen.computeIfAbsent(ModelIndex.weights(component), file -> reader.read(file, module));
+    }
+
+    private ConfigNode config(String component) {
+        return reader.config(index.stored(ModelIndex.config(component)));
+    }
+}

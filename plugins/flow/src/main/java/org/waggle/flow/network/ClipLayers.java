@@ -1,0 +1,36 @@
+package org.waggle.flow.network;
+
+import java.util.stream.Stream;
+import org.waggle.common.architecture.ConfigNode;
+
+/** The transformer of either half of CLIP. */
+final class ClipLayers {
+    private ClipLayers() {}
+
+    /** Declares the layers of a model. CLIP's own configurations omit sizes that equal these defaults of ViT-B/32. */
+    static Declaration of(ConfigNode config, String model, int width, int defaultHeads) {
+        int layers = config.size("num_hidden_layers", 12);
+        int heads = config.size("num_attention_heads", defaultHeads);
+        if (width % heads != 0) {
+            throw config.invalid("num_attention_heads", "a divisor of hidden_size");
+        }
+        int inner = config.size("intermediate_size", 256 * defaultHeads);
+        Declaration declared = new Declaration()
+                .setting("layers", layers)
+                .setting("heads", heads)
+                .setting("eps", config.number("layer_norm_eps", 1e-5))
+                .setting(
+                        "quick_gelu",
+                        config.oneOf("hidden_act", "quick_gelu", "gelu").equals("gelu") ? 0 : 1);
+        for (int i = 0; i < layers; i++) {
+            String layer = model + ".encoder.layers." + i;
+            Stream.of("q", "k", "v", "out")
+                    .forEach(name -> declared.dense(layer + ".self_attn." + name + "_proj", width, width));
+            declared.norm(layer + ".layer_norm1", width)
+                    .norm(layer + ".layer_norm2", width)
+                    .dense(layer + ".mlp.fc1", width, inner)
+                    .dense(layer + ".mlp.fc2", inner, width);
+        }
+        return declared;
+    }
+}

@@ -1,0 +1,33 @@
+package org.waggle.flow.network;
+
+import java.io.Serializable;
+import java.util.function.Function;
+import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.PolicyCache;
+
+/**
+ * A network with the source of its weights.
+ *
+ * @param id differs between different weights
+ */
+public record Part(ModuleDefinition module, InitialWeights weights, String id) implements Serializable {
+    /** Loads it in float32; the caller closes it. */
+    public TorchModule open(ComputeSettings settings) {
+        ComputeSettings exact = settings.with(settings.decodingThreads(), Precision.FLOAT32);
+        return TorchModule.open(
+                module, exact, new WeightPieces(weights, module.layout().size(), Precision.FLOAT32));
+    }
+
+    /** Works with this JVM's copy, which is loaded on first use and closed with the run's policies. */
+    public <R> R use(ComputeSettings settings, Function<TorchModule, R> work) {
+        try (PolicyCache.Held<TorchModule> held =
+                PolicyCache.shared().holdFrozen(id + settings, TorchModule.class, () -> open(settings))) {
+            return work.apply(held.model());
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.waggle.flow.network;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.ModelFolder;
+
+/**
+ * Reads configurations and weights from a model folder.
+ *
+ * @param random seed of random weights, which replace those in the folder
+ */
+public record PartReader(ModelFolder folder, Optional<Seed> random) {
+    /** The names of attention's projections in early releases of diffusers. */
+    private static final Map<String, String> OLD_NAMES =
+            Map.of(".to_q.", ".query.", ".to_k.", ".key.", ".to_v.", ".value.", ".to_out.0.", ".proj_attn.");
+
+    /** Parses one of the folder's JSON files. */
+    public ConfigNode config(String file) {
+        String where = Storage.shown(path(file));
+        if (!folder.has(file)) {
+            throw RunException.input("Cannot read model %s: it has no %s", Storage.shown(folder.folder()), file);
+        }
+        try {
+            return new ConfigNode(Json.parse(folder.text(file)), where);
+        } catch (JsonProcessingException e) {
+            throw RunException.input("Cannot read %s: not JSON (%s)", where, e.getOriginalMessage());
+        }
+    }
+
+    /** Returns the files that hold the weights of a file name: that one, or an index with its shards. */
+    public List<String> weightFiles(String file) {
+        String directory = file.substring(0, file.lastIndexOf('/') + 1);
+        try (WeightFiles files = WeightFiles.open(folder.storage(), path(file))) {
+            return Stream.concat(
+                            files.fileNames().stream().map(directory::concat),
+                            Stream.of(file + WeightFiles.INDEX).filter(folder::has))
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns a network with the weights in a file.
+     *
+     * @throws RunException if one is missing or has another shape
+     */
+    public Part read(String file, ModuleDefinition module) {
+        if (random.isPresent()) {
+            Seed seed = random.get().at(file);
+            return new Part(module, new RandomInitialization(module, seed), seed + "/" + module.hashCode());
+        }
+        if (!WeightFiles.exist(folder.storage(), path(file))) {
+            throw RunException.input(
+                    "Cannot read model %s: it has no %s (save it as safetensors with save_pretrained, or use type:"
+                            + " from-config for random weights)",
+                    Storage.shown(folder.folder()), file);
+        }
+        try (WeightFiles files = WeightFiles.open(folder.storage(), path(file))) {
+            Set<String> names = files.names();
+            List<Parameter> stored = module.layout().parameters().stream()
+                    .map(own -> new Parameter(storedName(own.name(), names), own.shape(), own.offset(), own.role()))
+                    .toList();
+            OptionalLong written =
+                    folder.storage().writtenMillis(path(weightFiles(file).get(0)));
+            String id = "%s/%s/%d".formatted(path(file), written, module.hashCode());
+            return new Part(module, folder.stored(file, stored, "config.json"), id);
+        }
+    }
+
+    private static String storedName(String name, Set<String> stored) {
+        Stream<String> old = OLD_NAMES.entrySet().stream().map(each -> name.replace(each.getKey(), each.getValue()));
+        // transformers 5 saves a CLIPTextModel without the prefix.
+        return Stream.concat(Stream.of(name, name.replaceFirst("^text_model\\.", "")), old)
+                .filter(stored::contains)
+                .findFirst()
+                .orElse(name);
+    }
+
+    private Path path(String file) {
+        return new Path(folder.folder(), file);
+    }
+}

@@ -1,0 +1,5 @@
+/** Diffusion and flow models as policies. */
+@NullMarked
+package org.waggle.flow;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,186 @@
+package org.waggle.flow.policy;
+
+import java.nio.FloatBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.spi.Generator;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.DeviceValues;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.RowPadding;
+import org.waggle.executor.engine.SequenceCost;
+import org.waggle.executor.engine.SessionSpec;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenLoss;
+import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.flow.denoise.Denoiser;
+import org.waggle.flow.denoise.DenoisingSession;
+import org.waggle.flow.denoise.Query;
+import org.waggle.flow.denoise.Term;
+
+/** A diffusion model with its denoiser's weights loaded. A token's log-probability is that of its {@link Term}. */
+final class DiffusionPolicy implements Policy, Denoiser {
+    private final DiffusionShape shape;
+    private final ComputeSettings settings;
+    private final TorchModule network;
+
+    DiffusionPolicy(DiffusionShape shape, ComputeSettings settings, TorchModule network) {
+        this.shape = shape;
+        this.settings = settings;
+        this.network = network;
+    }
+
+    @Override
+    public float[][] predict(List<Query> queries) {
+        GuidedBatch batch = new GuidedBatch(shape, settings, queries);
+        return batch.predictions(network.infer(batch.inputs()));
+    }
+
+    @Override
+    public float[][] latentGradients(List<Query> queries, float[][] gradients) {
+        GuidedBatch batch = new GuidedBatch(shape, settings, queries);
+        return batch.latentGradients(network.inputGradient(batch.inputs(), batch.rowGradients(gradients)));
+    }
+
+    @Override
+    public Optional<Generator> generator(int slots) {
+        return Optional.of(session(slots));
+    }
+
+    private DenoisingSession session(int slots) {
+        return new DenoisingSession(
+                this, shape.pipeline().scheduler(), shape.pipeline().space().codec(settings), slots);
+    }
+
+    /** Returns a session whose batches fit a backward pass. */
+    private DenoisingSession session(TokenBatch batch) {
+        return session(Math.max(1, batch.source().passTokens() / shape.tokensPerStep()));
+    }
+
+    @Override
+    public TokenScores score(TokenBatch batch, double temperature) {
+        DenoisingSession session = session(batch);
+        TermBatch terms = new TermBatch(batch, session);
+        return terms.scores(terms.queries().predict(this, session.slots()));
+    }
+
+    @Override
+    public GradientAccumulator accumulator() {
+        return new Accumulator(network.gradient());
+    }
+
+    @Override
+    public SequenceCost cost(TrainingSequence sequence) {
+        return new SequenceCost(0, sequence.trainedTokens() * shape.tokensPerStep(), RowPadding.IGNORED);
+    }
+
+    @Override
+    public Policy adapted(Lora lora, WeightSource source) {
+        return new DiffusionPolicy(shape, settings, network.adapted(shape, lora, source));
+    }
+
+    @Override
+    public ModelShape shape() {
+        return shape;
+    }
+
+    @Override
+    public ParameterLayout layout() {
+        return shape.layout();
+    }
+
+    @Override
+    public FloatBuffer slice(long from, long to) {
+        return network.slice(from, to);
+    }
+
+    @Override
+    public <S> S session(SessionSpec<S> spec) {
+        throw RunException.input("Cannot decode text: the model generates %s", shape.mediaType());
+    }
+
+    @Override
+    public float[] headGradientNorms(TokenBatch batch, int[] lengths, double temperature) {
+        throw RunException.input("Cannot compute gradient norms: a diffusion model has no LM head");
+    }
+
+    @Override
+    public void close() {
+        network.close();
+    }
+
+    private final class Accumulator implements GradientAccumulator {
+        private final TorchModule.Gradient gradient;
+
+        Accumulator(TorchModule.Gradient gradient) {
+            this.gradient = gradient;
+        }
+
+        @Override
+        public Policy policy() {
+            return DiffusionPolicy.this;
+        }
+
+        /**
+         * An objective sees all steps of an item at once. If their activations exceed one pass, they are first scored
+         * without gradients and then recomputed pass by pass, so memory does not grow with the number of steps.
+         */
+        @Override
+        public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
+            DenoisingSession session = session(batch);
+            TermBatch terms = new TermBatch(batch, session);
+            List<Query> queries = terms.queries().distinct();
+            List<TokenScores> seen = new ArrayList<>();
+            UnaryOperator<float[][]> derivatives = predictions -> {
+                seen.add(terms.scores(predictions));
+                return terms.gradients(predictions, seen.get(0), loss.at(seen.get(0)));
+            };
+            if (!queries.isEmpty() && queries.size() <= session.slots()) {
+                pass(queries, derivatives);
+                return seen.get(0);
+            }
+            float[][] all = derivatives.apply(terms.queries().predict(DiffusionPolicy.this, session.slots()));
+            for (int from = 0; from < all.length; from += session.slots()) {
+                float[][] some = Arrays.copyOfRange(all, from, Math.min(all.length, from + session.slots()));
+                pass(queries.subList(from, from + some.length), predictions -> some);
+            }
+            return seen.get(0);
+        }
+
+        private void pass(List<Query> queries, UnaryOperator<float[][]> derivatives) {
+            GuidedBatch batch = new GuidedBatch(shape, settings, queries);
+            gradient.add(batch.inputs(), rows -> batch.rowGradients(derivatives.apply(batch.predictions(rows))));
+        }
+
+        @Override
+        public FloatBuffer slice(long from, long to) {
+            return gradient.sum().slice(from, to);
+        }
+
+        @Override
+        public DeviceValues onDevice(long from, long to) {
+            return gradient.sum().onDevice(from, to);
+        }
+
+        @Override
+        public void reset() {
+            gradient.sum().reset();
+        }
+
+        @Override
+        public void close() {
+            gradient.close();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package org.waggle.flow.policy;
+
+import java.io.Serializable;
+import java.nio.IntBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.flow.network.ClipText;
+import org.waggle.flow.network.Part;
+
+/**
+ * The frozen text encoders of a pipeline; none for an unconditional model.
+ *
+ * @param length tokens that a prompt is padded to
+ */
+public record TextConditioning(List<Encoder> encoders, int length) implements Serializable {
+    /** No conditioning: prompts are only for rewards and people. */
+    public static final TextConditioning NONE = new TextConditioning(List.of(), Integer.MAX_VALUE);
+
+    private static final int CACHED_PROMPTS = 64;
+
+    /** Reads any prompt as the single token 0. */
+    private static final Map<String, String> NO_TOKENIZER =
+            Map.of(Tokenizer.RULES_FILE, """
+                {"version": "1.0", "added_tokens": [],
+                 "normalizer": {"type": "Replace", "pattern": {"Regex": "[\\\\s\\\\S]"}, "content": ""},
+                 "post_processor": {"type": "TemplateProcessing",
+                   "single": [{"SpecialToken": {"id": "<unconditional>", "type_id": 0}}], "pair": [],
+                   "special_tokens": {"<unconditional>": {"id": "<unconditional>", "ids": [0], "tokens": ["<unconditional>"]}}},
+                 "model": {"type": "WordLevel", "vocab": {"<unconditional>": 0}, "unk_token": "<unconditional>"}}
+                """, Tokenizer.CONFIG_FILE, "{}");
+
+    /** Each version of the policy has the same encoders, so their outputs outlive it. */
+    private static final Map<List<Object>, float[]> CACHE =
+            Collections.synchronizedMap(new LinkedHashMap<>(CACHED_PROMPTS, 0.75f, true) {
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<List<Object>, float[]> eldest) {
+                    return size() > CACHED_PROMPTS;
+                }
+            });
+
+    /** A text encoder with the files of its tokenizer. */
+    public record Encoder(Part network, Map<String, String> tokenizerFiles) implements Serializable {
+        Tokenizer tokenizer() {
+            return TokenizerCache.prompts(tokenizerFiles, new PromptRecipe.Plain())
+                    .tokenizer();
+        }
+    }
+
+    /** Returns the files of the tokenizer that prompts are stored in: the first encoder's. */
+    Map<String, String> tokenizerFiles() {
+        return encoders.isEmpty() ? NO_TOKENIZER : encoders.get(0).tokenizerFiles();
+    }
+
+    int[] tokens(String prompt) {
+        return TokenizerCache.prompts(tokenizerFiles(), new PromptRecipe.Plain())
+                .tokenizer()
+                .encodeSequence(prompt);
+    }
+
+    /**
+     * Returns one encoder's output for a prompt. Prompts are encoded one at a time, so no batch affects the rounding.
+     */
+    float[] encode(int index, int[] prompt, ComputeSettings settings) {
+        Encoder encoder = encoders.get(index);
+        List<Object> key =
+                List.of(encoder.network().id(), encoder.tokenizerFiles(), length, settings, IntBuffer.wrap(prompt));
+        float[] encoded = CACHE.get(key);
+        if (encoded == null) {
+            int[] tokens = index == 0 ? prompt : encoder.tokenizer().encodeSequence(words(prompt));
+            encoded = encoder.network()
+                    .use(settings, network -> network.infer(ClipText.inputs(tokens, encoder.tokenizer(), length)))[0];
+            CACHE.put(key, encoded);
+        }
+        return encoded;
+    }
+
+    /** CLIP's tokenizer ignores case and spacing, so the decoded words give the same tokens as the original text. */
+    private String words(int[] prompt) {
+        return encoders.get(0)
+                .tokenizer()
+                .decodeVerbatim(Arrays.copyOfRange(prompt, 1, prompt.length - 1))
+                .replace("</w>", " ");
+    }
+}

@@ -1,0 +1,167 @@
+package org.waggle.flow.reward;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.NativeModel;
+import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.flow.folder.ImageModelFormat;
+import org.waggle.flow.image.Image;
+import org.waggle.flow.image.ImageSources;
+import org.waggle.flow.network.ClipText;
+import org.waggle.flow.network.ImageEncoders;
+import org.waggle.flow.network.Part;
+import org.waggle.flow.network.PartReader;
+import org.waggle.flow.schedule.Vectors;
+
+/**
+ * The cosine similarity of CLIP's embeddings (arXiv:2103.00020) of an image and its prompt. With an image weight λ it
+ * is RPO's harmonic reward (arXiv:2407.12164) of that and the similarity to the problem's own image, with s = (cosine +
+ * 1) / 2:
+ *
+ * <pre>r = 1 / (λ / s_image + (1 - λ) / s_text)</pre>
+ */
+@Doc("Images: CLIP's cosine similarity with the prompt, or its harmonic mean with that to the problem's own image."
+        + " Differentiable.")
+public record ClipSimilarity(
+        @Doc("Folder or Hub id of a CLIPModel.") String model,
+
+        @Default("''") @Doc("Text to compare with; empty for each problem's prompt.")
+        String text,
+
+        @Default("0")
+        @Doc("Weight of the similarity to the problem's own image, in [0, 1]. Above 0, cosines are mapped to [0, 1].")
+        double imageWeight,
+
+        @Default("1") @Doc(THREADS) int threads)
+        implements ImageModelReward {
+    private static final double EPSILON = 1e-8;
+
+    /** Validates the ranges. */
+    public ClipSimilarity {
+        Check.that(imageWeight >= 0 && imageWeight <= 1, "image-weight", imageWeight, "must be in [0, 1]");
+        Check.that(threads >= 1, "threads", threads, "must be >= 1");
+    }
+
+    private record Parts(Part vision, Part text, int positions, Tokenizer tokenizer) {}
+
+    private record Open(TorchModule vision, TorchModule text, Parts parts) implements NativeModel {
+        @Override
+        public void close() {
+            vision.close();
+            text.close();
+        }
+    }
+
+    /** The unit vectors that an embedding is compared with; the second is the text's again if it has no weight. */
+    private record Anchors(float[] text, float[] image) {}
+
+    @Override
+    public double[] score(Problem problem, List<Image> images, Seed seed) {
+        return use(Open.class, this::open, open -> {
+            float[][] embeddings = ImageModelReward.encoded(open.vision, images);
+            Anchors anchors = anchors(open, problem, embeddings[0].length);
+            return Stream.of(embeddings)
+                    .map(ClipSimilarity::unit)
+                    .mapToDouble(unit -> combined(Vectors.dot(unit, anchors.text), Vectors.dot(unit, anchors.image)))
+                    .toArray();
+        });
+    }
+
+    @Override
+    public float[] gradient(Problem problem, Image image, Seed seed) {
+        return use(Open.class, this::open, open -> {
+            float[] embedding = ImageModelReward.encoded(open.vision, List.of(image))[0];
+            Anchors anchors = anchors(open, problem, embedding.length);
+            float[] unit = unit(embedding);
+            double toText = Vectors.dot(unit, anchors.text);
+            double toImage = Vectors.dot(unit, anchors.image);
+            double reward = combined(toText, toImage);
+            float[] slope = imageWeight == 0
+                    ? anchors.text
+                    : Vectors.sum(
+                            (1 - imageWeight) * Math.pow(reward / shifted(toText), 2) / 2,
+                            anchors.text,
+                            imageWeight * Math.pow(reward / shifted(toImage), 2) / 2,
+                            anchors.image);
+            double norm = Vectors.dot(unit, embedding);
+            float[][] tangent = {Vectors.sum(1 / norm, slope, -Vectors.dot(slope, unit) / norm, unit)};
+            return open.vision.inputGradient(ImageModelReward.inputs(List.of(image)), tangent)[0];
+        });
+    }
+
+    private double combined(double toText, double toImage) {
+        return imageWeight == 0 ? toText : 1 / (imageWeight / shifted(toImage) + (1 - imageWeight) / shifted(toText));
+    }
+
+    private static double shifted(double cosine) {
+        return (cosine + 1) / 2 + EPSILON;
+    }
+
+    private Anchors anchors(Open open, Problem problem, int size) {
+        Tokenizer tokenizer = open.parts.tokenizer;
+        int[] tokens = tokenizer.encodeSequence(text.isEmpty() ? problem.prompt() : text);
+        float[] encoded =
+                open.text.infer(ClipText.inputs(tokens, tokenizer, Math.min(tokens.length, open.parts.positions)))[0];
+        float[] ofText = unit(Arrays.copyOfRange(encoded, encoded.length - size, encoded.length));
+        return new Anchors(
+                ofText,
+                imageWeight == 0
+                        ? ofText
+                        : unit(
+                                ImageModelReward.encoded(
+                                        open.vision, List.of(ImageSources.of(problem, "image-weight")))[0]));
+    }
+
+    private static float[] unit(float[] vector) {
+        double norm = Math.max(EPSILON, Math.sqrt(Vectors.dot(vector, vector)));
+        return Vectors.of(vector.length, i -> vector[i] / norm);
+    }
+
+    private Open open(PartReader reader, ComputeSettings settings) {
+        Parts parts = parts(reader);
+        return new Open(parts.vision.open(settings), parts.text.open(settings), parts);
+    }
+
+    private static Parts parts(PartReader reader) {
+        ConfigNode config = reader.config(ModelFolder.CONFIG);
+        config.require("model_type", "clip");
+        int projection = config.size("projection_dim", 512);
+        ClipText text = ClipText.of(config.child("text_config"), projection);
+        ModuleDefinition vision = ImageEncoders.clip(
+                config.child("vision_config"), reader.config(ImageModelFormat.PROCESSOR), projection);
+        Tokenizer tokenizer = TokenizerCache.prompts(reader.folder().files(), new PromptRecipe.Plain())
+                .tokenizer();
+        return new Parts(
+                reader.read(WeightFiles.MODEL, vision),
+                reader.read(WeightFiles.MODEL, text.module()),
+                text.positions(),
+                tokenizer);
+    }
+
+    @Override
+    public void validateModel(Storage storage) {
+        parts(reader(storage));
+    }
+
+    @Override
+    public Reward asking(UnaryOperator<String> found) {
+        return new ClipSimilarity(found.apply(model), text, imageWeight, threads);
+    }
+}

@@ -1,0 +1,151 @@
+package org.waggle.flow.sampler;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Origin;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Sampler.Request;
+import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.common.spi.StepContext;
+import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Codec;
+import org.waggle.flow.denoise.DenoisingSession;
+import org.waggle.flow.denoise.Particle;
+import org.waggle.flow.image.Image;
+import org.waggle.flow.reward.DifferentiableReward;
+import org.waggle.flow.schedule.Vectors;
+
+/** A rollout of a diffusion policy, with what its samplers share: paths, rewards and costs. */
+final class Denoising {
+    private final Rollout rollout;
+    private final DenoisingSession session;
+    private final Chain chain;
+
+    Denoising(Rollout rollout, int steps) {
+        if (!(rollout.generator() instanceof DenoisingSession denoising)) {
+            throw RunException.input("Invalid sampler: it needs a diffusion model");
+        }
+        this.rollout = rollout;
+        this.session = denoising;
+        this.chain = new Chain(session, steps, this::evaluated);
+    }
+
+    private void evaluated(int request) {
+        rollout.spent(request, "denoiser_calls", 1);
+    }
+
+    Chain chain() {
+        return chain;
+    }
+
+    Codec codec() {
+        return session.codec();
+    }
+
+    StepContext step() {
+        return rollout.step();
+    }
+
+    Request request(Particle path) {
+        return rollout.requests().get(path.request());
+    }
+
+    /** Returns a path for each requested sample, with the noise that the plain sampler would use. */
+    List<Particle> paths() {
+        List<Particle> paths = new ArrayList<>();
+        for (int index = 0; index < rollout.requests().size(); index++) {
+            Request request = rollout.requests().get(index);
+            for (int sample = request.firstSample(); sample < request.firstSample() + request.samples(); sample++) {
+                Seed seed = request.seed().at(sample);
+                paths.add(new Particle(index, sample, request.prompt(), seed, chain.initial(seed), List.of()));
+            }
+        }
+        return paths;
+    }
+
+    /** Returns the seed of what a group's paths have in common. */
+    Seed shared(Particle path) {
+        return request(path).seed().at("shared");
+    }
+
+    /** Returns {@link #paths} that start from their group's initial noise. */
+    List<Particle> pathsFromSharedNoise() {
+        return paths().stream()
+                .map(path -> path.at(chain.initial(shared(path))))
+                .toList();
+    }
+
+    /** Returns the completion of a path that left its group's common prefix at a step. */
+    Completion completion(Particle path, int branch) {
+        return chain.completion(path)
+                .as(path.sample(), new Origin(-1, branch, request(path).round()));
+    }
+
+    /** Returns the paths at their estimates of the clean sample, given their predictions before a step. */
+    List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
+        return chain.move(
+                paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), false));
+    }
+
+    /**
+     * Returns the rewards of clean latents, [paths], with one call for each request. A failure that is dropped counts
+     * as the lowest reward of its call.
+     */
+    double[] rewards(List<Particle> paths) {
+        double[] rewards = new double[paths.size()];
+        groups(paths, Particle::request).forEach((request, places) -> {
+            List<Completion> candidates = IntStream.range(0, places.size())
+                    .mapToObj(i -> chain.completion(paths.get(places.get(i))).as(i, Origin.PROMPT))
+                    .toList();
+            double[] scores = rollout.score(request, candidates);
+            double lowest =
+                    DoubleStream.of(scores).filter(Double::isFinite).min().orElse(0);
+            IntStream.range(0, scores.length)
+                    .forEach(i -> rewards[places.get(i)] = Double.isNaN(scores[i]) ? lowest : scores[i]);
+        });
+        return rewards;
+    }
+
+    /** Returns the gradient of the composed reward with respect to a path's clean latent. */
+    float[] rewardGradient(Particle path) {
+        Image image = codec().decode(path.latent());
+        float[] sum = new float[image.values().length];
+        for (Sampler.WeightedReward channel : rollout.rewards()) {
+            if (!(channel.reward() instanceof DifferentiableReward reward)) {
+                throw RunException.input(
+                        "Invalid rewards.%s: it has no gradient (the sampler needs one; docs/diffusion.md lists such"
+                                + " rewards)",
+                        channel.name());
+            }
+            sum = Vectors.sum(
+                    1,
+                    sum,
+                    channel.weight(),
+                    reward.gradient(request(path).problem(), image, path.seed().at(channel.name())));
+        }
+        rollout.spent(path.request(), "reward_gradients", 1);
+        return codec().latentGradient(path.latent(), sum);
+    }
+
+    /** Returns the gradient with respect to a path's latent before a step, given that of its prediction. */
+    float[] latentGradient(Particle path, int step, float[] gradient) {
+        rollout.spent(path.request(), "denoiser_gradients", 1);
+        return session.denoiser().latentGradients(List.of(chain.query(path, step)), new float[][] {gradient})[0];
+    }
+
+    /** Returns the indices of paths by a key, in order. */
+    static <K> Map<K, List<Integer>> groups(List<Particle> paths, Function<Particle, K> key) {
+        return IntStream.range(0, paths.size())
+                .boxed()
+                .collect(Collectors.groupingBy(i -> key.apply(paths.get(i)), LinkedHashMap::new, Collectors.toList()));
+    }
+}

@@ -1,0 +1,46 @@
+package org.waggle.flow.sampler;
+
+import java.util.List;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Particle;
+
+/**
+ * Every step is stochastic and trained, as in DDPO (arXiv:2305.13301) and Flow-GRPO (arXiv:2505.05470). With a final
+ * noise, the noise follows HiCoGen's cosine (arXiv:2511.19965) over the share p of the steps that are done:
+ *
+ * <pre>η(p) = final + (noise - final) (1 + cos πp) / 2</pre>
+ */
+@Doc("Diffusion: adds noise at every denoising step, and trains on each step's Gaussian log-density.")
+public record Sde(
+        @Default("10") @Doc(STEPS) int steps,
+        @Default("0.7") @Doc(NOISE) double noise,
+
+        @Default("1") @Doc("Noise of the last step as a fraction of the first's, > 0, along a cosine.")
+        double finalFraction,
+
+        @Default("false") @Doc("Whether the samples of a group start from the same initial noise.")
+        boolean sharedNoise)
+        implements DenoisingSampler {
+    /** Validates the ranges. */
+    public Sde {
+        DenoisingSampler.check(steps, noise);
+        Check.that(finalFraction > 0 && Double.isFinite(finalFraction), "final-fraction", finalFraction, "must be > 0");
+    }
+
+    @Override
+    public List<Particle> denoise(Denoising run) {
+        Chain chain = run.chain();
+        return chain.run(
+                sharedNoise ? run.pathsFromSharedNoise() : run.paths(),
+                0,
+                steps,
+                (path, step) -> new Chain.Move(chain.noisy(step, noiseAt(step)), path.seed(), true));
+    }
+
+    double noiseAt(int step) {
+        return noise * (finalFraction + (1 - finalFraction) * (1 + Math.cos(Math.PI * step / (steps - 1))) / 2);
+    }
+}

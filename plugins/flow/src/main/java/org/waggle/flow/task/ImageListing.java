@@ -1,0 +1,116 @@
+package org.waggle.flow.task;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.storage.Json;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.ModelHost;
+
+/** Lists an image folder, once for each JVM and modification. */
+final class ImageListing {
+    private static final String METADATA = "metadata.jsonl";
+    private static final Pattern IMAGE = Pattern.compile("(?i)[^.].*\\.(png|jpe?g|gif|bmp|tiff?|webp|avif|heic)");
+    private static final Map<List<String>, ImageListing> LISTED = new ConcurrentHashMap<>();
+
+    private final Storage storage;
+    private final Path root;
+    private final List<OptionalLong> modified;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** An image, named by its path within the folder. */
+    record Entry(String name, String prompt, String uri) {}
+
+    private ImageListing(Storage storage, String folder, String promptKey) {
+        this.storage = storage;
+        this.root = storage.qualified(folder);
+        this.modified = modified();
+        if (storage.exists(new Path(root, METADATA))) {
+            readMetadata(promptKey);
+        } else {
+            walk("");
+        }
+        if (entries.isEmpty()) {
+            throw RunException.input(
+                    "Cannot read %s: %s",
+                    Storage.shown(root), storage.exists(root) ? "it has no images" : "there is no such folder");
+        }
+        entries.sort(Comparator.comparingLong(
+                        (Entry entry) -> new Seed(0).at(entry.name()).bits())
+                .thenComparing(Entry::name));
+    }
+
+    /** Returns the images in an order that depends only on their names, and is as good as random. */
+    static List<Entry> of(String folder, String promptKey) {
+        return LISTED.compute(
+                        List.of(folder, promptKey),
+                        (key, old) -> old != null && old.modified.equals(old.modified())
+                                ? old
+                                : new ImageListing(ModelHost.find().storage(), folder, promptKey))
+                .entries;
+    }
+
+    private List<OptionalLong> modified() {
+        return List.of(storage.writtenMillis(root), storage.writtenMillis(new Path(root, METADATA)));
+    }
+
+    private void walk(String directory) {
+        for (FileStatus status : storage.list(directory.isEmpty() ? root : new Path(root, "./" + directory))) {
+            String name = status.getPath().getName();
+            if (name.startsWith("metadata.")) {
+                throw RunException.input(
+                        "Cannot read %s: prompts are read only from %s at the top of the folder (convert or move it)",
+                        Storage.shown(status.getPath()), METADATA);
+            }
+            if (status.isDirectory() && !name.startsWith(".")) {
+                walk(directory + name + "/");
+            } else if (IMAGE.matcher(name).matches()) {
+                String label =
+                        directory.isEmpty() ? "" : status.getPath().getParent().getName();
+                entries.add(new Entry(directory + name, label, status.getPath().toString()));
+            }
+        }
+    }
+
+    private void readMetadata(String promptKey) {
+        Path file = new Path(root, METADATA);
+        List<String> lines = Storage.reading(file, () -> RecipeEncoding.decode(storage.read(file)))
+                .lines()
+                .toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (!lines.get(i).isBlank()) {
+                JsonNode row = parsed(lines.get(i));
+                if (!row.path("file_name").isTextual()
+                        || !row.path(promptKey).isValueNode()
+                        || row.path(promptKey).isNull()) {
+                    throw RunException.input(
+                            "Invalid row: %s, line %d (must be a JSON object with file_name and %s; set prompt-key for"
+                                    + " another key)",
+                            Storage.shown(file), i + 1, promptKey);
+                }
+                String name = row.get("file_name").textValue();
+                entries.add(new Entry(name, row.get(promptKey).asText(), new Path(root, "./" + name).toString()));
+            }
+        }
+    }
+
+    private static JsonNode parsed(String line) {
+        try {
+            return Json.parse(line);
+        } catch (JsonProcessingException e) {
+            return JsonNodeFactory.instance.missingNode();
+        }
+    }
+}
