@@ -54,3 +54,6 @@ def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
 
     assert names["agent"].turns.where("turn = 1").count() == 2 * 2 * 8
     assert "prediction_episode" in capsys.readouterr().out
+
+    exec(shortened(example("docs/agents.md", "waggle.Sft"), tmp_path), names)
+    assert [row.loss > 0 for row in names["warm"].metrics.collect()] == [True, True]

@@ -388,6 +388,10 @@ class SftPhase(Method):
         objective: Component | None = None,
         optimizer: Component | None = None,
         task: Component | None = None,
+        tools: Tools | None = None,
+        environment_factory: Factory | None = None,
+        environment: str | Mapping[str, Any] | None = None,
+        max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
@@ -426,6 +430,10 @@ class SftPhase(Method):
             objective: Loss function.
             optimizer: Optimizer and learning rate settings.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
+            tools: Functions that the policy may call, with type hints and Google-style docstrings, as in TRL.
+            environment_factory: A class or function that creates an environment as in TRL, or a dict of these.
+            environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
+            max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.

@@ -7,11 +7,13 @@ from waggle._phases import LabelledPhase, PairsPhase, RlPhase, SftPhase
 __all__ = [
     "ActiveRewardModel",
     "Awr",
+    "B2Diffurl",
     "BestOfN",
     "BestOfNNegative",
     "Cispo",
     "D3s",
     "Dapo",
+    "Ddpo",
     "Directional",
     "Dpo",
     "DpoNorm",
@@ -19,11 +21,15 @@ __all__ = [
     "Eef",
     "EefExplore",
     "EntropySft",
+    "FlowGrpo",
     "GRa",
+    "G2rpo",
     "Grpo",
     "Gspo",
     "GuiG1",
     "Gvm",
+    "Hicogen",
+    "InstructVideo",
     "Ipo",
     "Labelled",
     "LightIf",
@@ -47,6 +53,7 @@ __all__ = [
     "RewardModel",
     "Rl",
     "Rloo",
+    "Rpo",
     "Rso",
     "Sample",
     "Score",
@@ -60,6 +67,7 @@ __all__ = [
     "Spct",
     "TemporalSelfRewarding",
     "ToolRl",
+    "TreeRpo",
     "UnifiedRewardThink",
     "Upo",
     "Verifier",
@@ -95,6 +103,22 @@ class Awr(RlPhase):
     """
 
     name = "awr"
+
+
+class B2Diffurl(RlPhase):
+    """Policy gradients for diffusion models with a sparse reward. Samples branch from a shared prefix, the best and worst
+    of each branch are trained, and the trained steps grow backwards from the last ones.
+
+    Paper: B²-DiffuRL, arXiv:2503.11240
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=5, beta=0, epsilon=0.1, epsilon_high=0.1,
+    num_iterations=2, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=branching, composer=weighted-sum,
+    failed_rewards=stop, advantage=per-prompt, selector=extremes, epochs=2, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "b2-diffurl"
 
 
 class BestOfN(RlPhase):
@@ -176,6 +200,22 @@ class Dapo(RlPhase):
     """
 
     name = "dapo"
+
+
+class Ddpo(RlPhase):
+    """Denoising diffusion policy optimization (DDPO): PPO over the steps of DDIM with eta 1, with rewards standardized per
+    prompt. Unlike in the paper, a prompt's history is its last 8 steps instead of its last 16 rewards.
+
+    Paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, beta=0, epsilon=1e-4, epsilon_high=1e-4,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=weighted-sum,
+    failed_rewards=stop, advantage=per-prompt, selector=all, epochs=1, mini_batches=4, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "ddpo"
 
 
 class Directional(RlPhase):
@@ -284,6 +324,22 @@ class EntropySft(SftPhase):
     name = "entropy-sft"
 
 
+class FlowGrpo(RlPhase):
+    """GRPO for flow and diffusion models. Sampling follows an SDE with the model's own marginals, each denoising step is a
+    token, and the KL penalty is exact.
+
+    Paper: Flow-GRPO, arXiv:2505.05470
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, beta=0.04, epsilon=1e-4, epsilon_high=1e-4,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "flow-grpo"
+
+
 class GRa(RlPhase):
     """Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count only if the
     reward named outcome is at least 0.5. That threshold is not the paper's; it suits outcome levels such as 0 (nothing
@@ -300,6 +356,22 @@ class GRa(RlPhase):
     """
 
     name = "g-ra"
+
+
+class G2rpo(RlPhase):
+    """Granular GRPO for flow models. Each sample perturbs a single step of a shared deterministic path, and is scored
+    after finishing it at several step sizes. Unlike in the paper, all perturbed steps share one update.
+
+    Paper: G²RPO, arXiv:2510.01982
+
+    Defaults: steps=200, problems=4, learning_rate=auto, num_generations=96, beta=0, epsilon=1e-4, epsilon_high=1e-4,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=granular, composer=weighted-sum,
+    failed_rewards=stop, advantage=granular, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "g2rpo"
 
 
 class Grpo(RlPhase):
@@ -369,6 +441,40 @@ class Gvm(RlPhase):
     """
 
     name = "gvm"
+
+
+class Hicogen(RlPhase):
+    """Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels.
+    The paper's chain of synthesis, which needs a model conditioned on images, is not implemented, and you provide the
+    channels of each level.
+
+    Paper: HiCoGen, arXiv:2511.19965
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, beta=0, epsilon=1e-4, epsilon_high=1e-4,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=hierarchical,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "hicogen"
+
+
+class InstructVideo(RlPhase):
+    """Reward fine-tuning as editing: noises the task's own clips, denoises them, and backpropagates a differentiable
+    reward through the last step. Use the reward frames for the paper's segments and attenuation. Unlike in the paper, a
+    video is gray frames in the channels of an image model.
+
+    Paper: InstructVideo, arXiv:2312.12490
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=1, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=editing, composer=weighted-sum, failed_rewards=stop,
+    advantage=none, selector=all, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "instruct-video"
 
 
 class Ipo(PairsPhase):
@@ -726,6 +832,23 @@ class Rloo(RlPhase):
     name = "rloo"
 
 
+class Rpo(RlPhase):
+    """Subject-driven fine-tuning of a diffusion model: the denoising loss on reference images, plus DPO against generated
+    ones with labels drawn from the reward. For early stopping, evaluate the reward clip with image-weight 0.3. Unlike
+    in the paper, the current policy generates the other images.
+
+    Paper: Subject-driven Text-to-Image Generation via Preference-based Reinforcement Learning, arXiv:2407.12164
+
+    Defaults: steps=200, problems=4, learning_rate=auto, num_generations=2, beta=1, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=with-reference, composer=weighted-sum, failed_rewards=stop,
+    advantage=none, selector=reference-pairs, epochs=1, mini_batches=1, objective=rpo, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "rpo"
+
+
 class Rso(RlPhase):
     """Statistical rejection sampling optimization (RSO). Accepts 8 of 64 completions per prompt to approximate the optimal
     policy, and runs DPO on the 4 resulting pairs. For the paper's offline setting, train on the recorded completions of
@@ -923,6 +1046,23 @@ class ToolRl(RlPhase):
     """
 
     name = "tool-rl"
+
+
+class TreeRpo(RlPhase):
+    """GRPO for flow models on a binary tree of noise over a sliding window of steps, with regression towards the best
+    path. The paper's formulas for the noise, the clip range and the regression were not available; these are a reading
+    of its description.
+
+    Paper: Dynamic-TreeRPO, arXiv:2509.23352
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, epsilon=5e-5, epsilon_high=1.5e-4,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=noise-tree, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=tree-rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "tree-rpo"
 
 
 class UnifiedRewardThink(RlPhase):

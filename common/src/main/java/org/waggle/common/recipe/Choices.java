@@ -34,13 +34,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case FORMAT -> path(key).map(path -> plain(around.format(path), key));
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
-            case PROMPTS ->
-                path(key)
-                        .map(path -> around.guidance(path)
-                                .flatMap(saved -> YamlPath.child(
-                                        RecipeReader.parsed(path, StoredPrompts.write(saved)), "prompts"))
-                                .orElseGet(() ->
-                                        plain(around.checkpoint(path).hasChatTemplate() ? "chat" : "plain", key)));
+            case PROMPTS -> path(key).map(path -> prompts(path, key));
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
             case LANES -> Optional.of(plain(cluster().executors() * lanesOfAnExecutor(), key));
             case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesOfAnExecutor()), key));
@@ -226,6 +220,12 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
                 .flatMap(node -> node instanceof YamlNode.Scalar value && !value.missing()
                         ? Optional.of(value.text())
                         : Optional.empty());
+    }
+
+    private YamlNode prompts(String model, Undecided key) {
+        return around.guidance(model)
+                .flatMap(saved -> YamlPath.child(RecipeReader.parsed(model, StoredPrompts.write(saved)), "prompts"))
+                .orElseGet(() -> plain(around.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
     }
 
     private static YamlNode.Scalar plain(Object value, Undecided key) {

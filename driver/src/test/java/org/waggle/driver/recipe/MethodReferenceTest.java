@@ -63,8 +63,8 @@ class MethodReferenceTest {
     @Test
     void componentsAreThereByNameToo() {
         assertThat(reference.list())
-                .containsPattern("(?m)^evaluator +best-of-majority, by-column, contamination-audit, drift, greedy,"
-                        + " majority-at-k,\\s+mean-score");
+                .containsPattern("(?m)^evaluator +best-of-majority, by-column, contamination-audit, diversity, drift,"
+                        + "\\s+greedy,\\s+majority-at-k,\\s+mean-score");
         assertThat(reference.page("contamination-audit"))
                 .startsWith("contamination-audit (evaluator): Detects test set contamination")
                 .contains("\n  share            0.6\n");

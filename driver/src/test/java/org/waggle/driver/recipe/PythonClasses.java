@@ -147,7 +147,7 @@ final class PythonClasses {
 
     private String phase(String type) {
         List<Keyword> keys = keywordsOf(type);
-        boolean hasEpisodes = type.equals("rl");
+        boolean hasEpisodes = List.of("rl", "sft").contains(type);
         return PHASE.formatted(
                 className(type),
                 type,
