@@ -113,8 +113,8 @@
       -Djdk.reflect.useDirectMethodHandle=false
       -Dio.netty.tryReflectionSetAccessible=true
       -Dio.netty.allocator.type=pooled</spark.java.options>
-    <!-- Tests end before the optimizing compiler has paid for itself. -->
-    <test.java.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
+    <!-- Tests end before the optimizing compiler has paid for itself, and verifying Spark's bytecode slows every start. -->
+    <test.java.options>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Xmx2g ${spark.java.options}</test.java.options>
   </properties>
 
   <dependencyManagement>

@@ -15,5 +15,5 @@ engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-la
 phases:
   - {type: sft, name: pretraining, steps: 500, batch-size: 128, evaluate-every: 0,
       optimizer: {learning-rate: 4e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 20, final-fraction: 0.05}}}
-  - {type: flow-grpo, steps: 40, problems: 10, allocator: 8, rewards: {ink: brightness}, evaluate-every: 20,
-      objective: {kl-coefficient: 0.04}, optimizer: {learning-rate: 2e-4, beta2: 0.95}}
+  - {type: flow-grpo, steps: 30, problems: 10, allocator: 8, rewards: {ink: brightness}, evaluate-every: 0,
+      objective: {kl-coefficient: 0.25}, optimizer: {learning-rate: 1e-4, beta2: 0.95}}

@@ -11,6 +11,7 @@ from pyspark.sql import SparkSession
 def spark() -> Iterator[SparkSession]:
     # The tests end before the JVM's optimizing compiler would pay off.
     options = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC"
+    options += " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
     session = waggle.session(spark_master="local[2]", spark_ui_enabled="false", spark_driver_extraJavaOptions=options)
     yield session
     session.stop()

@@ -15,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[5]
 LAUNCHER = Path(os.environ.get("WAGGLE_LAUNCHER", ROOT / "waggle")).absolute()
 SPARK = ("--master", "local[2]", "--conf", "spark.ui.enabled=false")
 TIMEOUT_SECONDS = 900
+QUICK_START = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
 MAIN_CLASS = "org.waggle.driver.cli.Main"
 
 Row = dict[str, Any]
@@ -30,7 +31,7 @@ def from_jsonl(text: str) -> list[Row]:
 
 def environment(**variables: str) -> dict[str, str]:
     """Returns a command's environment. Tests end before the JVM's optimising compiler would pay off."""
-    return {"WAGGLE_JAVA_OPTS": "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m", **os.environ, **variables}
+    return {"WAGGLE_JAVA_OPTS": QUICK_START, **os.environ, **variables}
 
 
 def run(*command: str | Path, cwd: Path, rows: Iterable[Row] = (), **variables: str) -> str:

@@ -22,7 +22,12 @@ final class ChildJvms {
     /** A JVM ignores an archive that is missing or does not match. */
     static List<String> options() {
         return List.of(
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds*=off");
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:SharedArchiveFile=" + ARCHIVE,
+                "-Xlog:cds*=off");
     }
 
     /** Returns the class path of this JVM, behind the archived jars. */

@@ -25,16 +25,16 @@ import org.waggle.driver.metrics.MetricsLine;
 @Tag("slow")
 class CriticIT {
     private static final String RECIPE = """
-            models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 64}}
-            task: {type: addition, min-operand: 1, max-operand: 4, max-sum: 8, prompt: "{a}+{b}=", held-out: 3}
-            rewards: numeric
-            evaluators: {held-out: {type: pass-at-k, problems: 3, sampling: {max-tokens: 3}}}
-            engine: {lanes: 1, rollout-lanes: 1, precision: float32}
-            checkpoints: {every: 1, keep-last: 9}
-            phases:
-              - {type: sft, steps: 30, batch-size: 32, optimizer: {learning-rate: 3e-3}}
-              - {type: ppo, steps: 4, problems: 256, rewards: {sum: {type: column, name: answer}}, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
-            """;
+        models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 64}}
+        task: {type: addition, min-operand: 1, max-operand: 4, max-sum: 8, prompt: "{a}+{b}=", held-out: 3}
+        rewards: numeric
+        evaluators: {held-out: {type: pass-at-k, problems: 3, sampling: {max-tokens: 3}}}
+        engine: {lanes: 1, rollout-lanes: 1, precision: float32}
+        checkpoints: {every: 1, keep-last: 9}
+        phases:
+          - {type: sft, steps: 30, batch-size: 32, optimizer: {learning-rate: 3e-3}}
+          - {type: ppo, steps: 4, problems: 256, rewards: {sum: {type: column, name: answer}}, sampler: {settings: {max-tokens: 3}}, optimizer: {learning-rate: 1e-3}}
+        """;
 
     private static final Path EARLIER = Path.of("src/test/resources/critic-without-bias");
 
@@ -66,16 +66,16 @@ class CriticIT {
         Waggle.Outcome written = Waggle.run("generate", policy.toString(), "1+2=", "--max-tokens", "2");
         assertThat(written.code()).as(written.err()).isZero();
 
-        RunFiles stopped = trained(recipe, "stopped");
-        stopped.deleteCheckpoint(34);
-        stopped.deleteCheckpoint(33);
+        Path critic = policy.resolve("critic/critic.safetensors");
+        byte[] expectedPolicy = whole.model(34);
+        byte[] expectedCritic = Files.readAllBytes(critic);
+        whole.deleteCheckpoint(34);
+        whole.deleteCheckpoint(33);
         Waggle.Outcome resumed =
-                Waggle.spark("local[2]", "train", "--resume", stopped.root().toString());
+                Waggle.spark("local[2]", "train", "--resume", whole.root().toString());
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        for (String file : new String[] {"model.safetensors", "critic/critic.safetensors"}) {
-            assertThat(stopped.checkpoint(34).resolve("policy").resolve(file))
-                    .hasBinaryContent(Files.readAllBytes(policy.resolve(file)));
-        }
+        assertThat(whole.model(34)).isEqualTo(expectedPolicy);
+        assertThat(critic).hasBinaryContent(expectedCritic);
     }
 
     @Test
@@ -97,19 +97,19 @@ class CriticIT {
     @Test
     void aCriticStartsAtTheMeanRewardAndLearnsWhatThePromptPredicts() throws IOException {
         String recipe = """
-                models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 32}}
-                task: {type: addition, min-operand: 1, max-operand: 2, prompt: "{a}+{b}=", held-out: 0}
-                rewards: {sum: {type: column, name: answer}}
-                engine: {lanes: 1, rollout-lanes: 1, shards: 2, precision: float32}
-                phases:
-                  - type: ppo
-                    steps: 8
-                    problems: 64
-                    epochs: 1
-                    sampler: {settings: {max-tokens: 3}}
-                    objective: {type: entropy-bonus, objective: actor-critic}
-                    optimizer: {learning-rate: 1e-5, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}
-                """;
+            models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 32}}
+            task: {type: addition, min-operand: 1, max-operand: 2, prompt: "{a}+{b}=", held-out: 0}
+            rewards: {sum: {type: column, name: answer}}
+            engine: {lanes: 1, rollout-lanes: 1, shards: 2, precision: float32}
+            phases:
+              - type: ppo
+                steps: 8
+                problems: 64
+                epochs: 1
+                sampler: {settings: {max-tokens: 3}}
+                objective: {type: entropy-bonus, objective: actor-critic}
+                optimizer: {learning-rate: 1e-5, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}
+            """;
         List<MetricsLine> lines = trained(Files.writeString(folder.resolve("sums.yaml"), recipe), "sums")
                 .metrics();
 

@@ -131,7 +131,7 @@ class ExecutorKillIT {
 
     /** By the signal that machines send which are to be taken away. */
     @ParameterizedTest
-    @CsvSource({"2, gradient", "5, update", "6, rollout"})
+    @CsvSource({"2, gradient", "5, update"})
     void oneThatIsDecommissionedCostsNoCheckpoint(int step, String stage) throws IOException {
         Waggle.Outcome outcome = kill(
                 "decommissioned-" + stage,

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.MiniDFSCluster;
 import org.junit.jupiter.api.Tag;
@@ -87,8 +86,6 @@ class MeetOnHdfsIT {
     }
 
     private static boolean hasStep(String run, int step) {
-        // Reading from HDFS without a pause would take the CPUs from the jobs.
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         return lines(run + "/metrics.jsonl").size() >= step;
     }
 

@@ -92,7 +92,7 @@ class CodecTest {
 
     @Test
     void aMissingColumnIsNamed() {
-        ArrowBatch bare = batch(new BatchSchema("groups", 2));
+        ArrowBatch bare = batch(new BatchSchema("groups", 3));
 
         assertThatThrownBy(() -> GroupCodec.decode(bare))
                 .isInstanceOf(RunException.class)

@@ -62,16 +62,16 @@ class RecipeReaderTest {
     @Test
     void aSeriesIsDecidedByWhatIsMeasured() {
         RecipeText series = sound.with("scheduled: none", """
-                scheduled:
-                  type: series
-                  new-data: {type: partition, name: date, leave-newest: true}
-                  min-problems: 100
-                  start: newest
-                  metric: held-out/pass@1
-                  tolerance: 0.01
-                  max-minutes: 30
-                  keep-runs: 7
-                """);
+            scheduled:
+              type: series
+              new-data: {type: partition, name: date, leave-newest: true}
+              min-problems: 100
+              start: newest
+              metric: held-out/pass@1
+              tolerance: 0.01
+              max-minutes: 30
+              keep-runs: 7
+            """);
 
         assertThat(series.read().scheduled())
                 .isEqualTo(new ScheduledRecipe.Series(
@@ -162,7 +162,8 @@ class RecipeReaderTest {
                         + " recipe.yaml line 56 (phases[1].advantage.type)");
         assertThat(sound.with("type: random-llama", "type: random-lama").refusal())
                 .isEqualTo("Unknown model type: random-lama (did you mean random-llama?"
-                        + " known: copy, pretrained, random-llama), recipe.yaml line 5 (models.policy.type)");
+                        + " known: copy, from-config, pretrained, random-llama), recipe.yaml line 5"
+                        + " (models.policy.type)");
         assertThat(sound.with("- type: sft", "- type: dpo").refusal())
                 .isEqualTo("Unknown phase type: dpo (known: rl, sft), recipe.yaml line 28 (phases[0].type)");
         assertThat(sound.with("selector: all", "selector: al").refusal())
@@ -230,8 +231,8 @@ class RecipeReaderTest {
                         .prompts())
                 .isEqualTo(sound.read().prompts());
         assertThat(copied.with("model: policy\n", "model: ahead\n").refusal())
-                .startsWith(
-                        "Invalid phases.warm-up.model: ahead (must come after a phase of policy, which it is a copy of), recipe.yaml line ");
+                .startsWith("Invalid phases.warm-up.model: ahead (must come after a phase of policy, which it is a copy"
+                        + " of), recipe.yaml line ");
         assertThat(copied.refusal("models.ahead.model=ahead"))
                 .startsWith("Invalid models.ahead.model: ahead (must name another model that is not itself a copy)");
     }
@@ -242,12 +243,12 @@ class RecipeReaderTest {
                         .with("best: held-out/pass@1", "best: test/pass@1")
                         .with("model: policy\n    steps: 10", "model: police\n    steps: 10")
                         .refusal())
-                .isEqualTo("Invalid recipe.yaml: 3 conflicting settings"
-                        + "\n  Invalid phases.grpo.model: police (must be one of [policy]), recipe.yaml line 45"
-                        + "\n  Invalid phases.grpo.reference: initial (must be none:"
-                        + " the objective doesn't use a reference policy), recipe.yaml line 62"
-                        + "\n  Invalid checkpoints.best: test/pass@1 (must be empty or one of [held-out/pass@1, held-out/pass@4]),"
-                        + " recipe.yaml line 26");
+                .isEqualTo("Invalid recipe.yaml: 3 conflicting settings\n"
+                        + "  Invalid phases.grpo.model: police (must be one of [policy]), recipe.yaml line 45\n"
+                        + "  Invalid phases.grpo.reference: initial (must be none: the objective doesn't use a"
+                        + " reference policy), recipe.yaml line 62\n"
+                        + "  Invalid checkpoints.best: test/pass@1 (must be empty or one of [held-out/pass@1,"
+                        + " held-out/pass@4]), recipe.yaml line 26");
     }
 
     @Test
