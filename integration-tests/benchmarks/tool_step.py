@@ -47,13 +47,13 @@ def shared_settings(steps: int) -> dict:
     return {"max_steps": steps + 1, "learning_rate": 1e-7, "bf16": False, "gradient_checkpointing": False, **sizes}
 
 
-def time_waggle(model: Path, steps: int, sleep: float = 0) -> tuple[float, float]:
-    """Returns the median seconds of a step, and the mean tokens of an episode."""
+def time_waggle(model: Path, steps: int, sleep: float = 0, stage: str = "step") -> tuple[float, float]:
+    """Returns the median seconds of a step or one of its stages, and the mean tokens of an episode."""
     settings = {"task.held-out": 0, "engine.slots": PROBLEMS * GROUP_SIZE}
     trainer = waggle.Grpo(model, noise, settings, tools=[tool(sleep)], problems=PROBLEMS, **shared_settings(steps))
     with tempfile.TemporaryDirectory() as folder:
         fitted = trainer.fit(QUESTIONS, folder)
-        seconds = [row["time/step"] for row in fitted.metrics.where("step > 1").collect()]
+        seconds = [row[f"time/{stage}"] for row in fitted.metrics.where("step > 1").collect()]
         return statistics.median(seconds), fitted.rollouts.selectExpr("avg(size(completion_tokens))").first()[0]
 
 
@@ -90,8 +90,9 @@ def against_trl(options: argparse.Namespace, folder: Path) -> bool:
 
 def sleeping(options: argparse.Namespace, folder: Path) -> bool:
     model = MODELS["save_tool_model"](folder, CALL)
-    time_waggle(model, options.steps)  # Warms up the JVM.
-    waiting, instant = (time_waggle(model, options.steps, sleep)[0] for sleep in (SLEEP_SECONDS, 0))
+    # Only rollouts wait for tools. The first run warms up the JVM, and the order of the others cancels a drift.
+    runs = [time_waggle(model, options.steps, sleep, "rollout")[0] for sleep in (0, 0, SLEEP_SECONDS, SLEEP_SECONDS, 0)]
+    waiting, instant = (runs[2] + runs[3]) / 2, (runs[1] + runs[4]) / 2
     ratio = (waiting - instant) / (CALLS * SLEEP_SECONDS)
     print(json.dumps({"seconds": {"sleeping": waiting, "instant": instant}, "added_per_wait_of_one_episode": ratio}))
     return ratio <= MAX_SLEEP_RATIO

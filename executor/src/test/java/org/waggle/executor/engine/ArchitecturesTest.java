@@ -79,15 +79,15 @@ class ArchitecturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            'add_cross_attention': true               | unsupported add_cross_attention: true (supported: false)
-            'activation_function': 'mish'             | unsupported activation_function: mish (supported: gelu_new,
-            'architectures': ['GPT2DoubleHeadsModel'] | unsupported architecture: GPT2DoubleHeadsModel (supported:
-            'pruned_heads': {'0': [1]}                | unsupported pruned_heads:
-            'n_head': 5                               | n_head is 5 (must be a divisor of n_embd, 32)
-            'n_embd': 0                               | n_embd is 0 (must be in [1, 16777216])
-            'n_layer': 1000000                        | Invalid layers: too many (must be <= 4096)
-            'layer_norm_epsilon': -1                  | Invalid norm-epsilon: -1.0 (must be > 0)
-            """)
+        'add_cross_attention': true               | unsupported add_cross_attention: true (supported: false)
+        'activation_function': 'mish'             | unsupported activation_function: mish (supported: gelu_new,
+        'architectures': ['GPT2DoubleHeadsModel'] | unsupported architecture: GPT2DoubleHeadsModel (supported:
+        'pruned_heads': {'0': [1]}                | unsupported pruned_heads:
+        'n_head': 5                               | n_head is 5 (must be a divisor of n_embd, 32)
+        'n_embd': 0                               | n_embd is 0 (must be in [1, 16777216])
+        'n_layer': 1000000                        | Invalid layers: too many (must be <= 4096)
+        'layer_norm_epsilon': -1                  | Invalid norm-epsilon: -1.0 (must be > 0)
+        """)
     void anUnsupportedSettingIsRefusedByName(String key, String message) {
         assertThatThrownBy(() -> Networks.gpt2(key + ", "))
                 .hasMessageStartingWith("Cannot read config.json: " + message);
@@ -95,13 +95,13 @@ class ArchitecturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 11
-            def finish       | def last            | finish in stages.py (is imported from mine.py, which
-            from blocks      | from bricks         | Missing value: module bricks (pass its file to Script.of)
-            """)
+        lookup(batch.ids | lookup(batch.tokens | File "mine.py", line 11
+        def finish       | def last            | finish in stages.py (is imported from mine.py, which
+        from blocks      | from bricks         | Missing value: module bricks (pass its file to Script.of)
+        """)
     void aMistakeInAScriptIsReportedWithItsFile(String right, String wrong, String message) {
         Script script = new Script("mine.py", Networks.LLAMA.source().replace(right, wrong), Map.of());
-        assertThatThrownBy(() -> TorchRuntime.instance().script(script))
+        assertThatThrownBy(() -> TorchRuntime.instance().script(TorchArchive.NETWORK_API, script))
                 .hasMessageStartingWith("Cannot compile mine.py: ")
                 .hasMessageContaining(message)
                 .isInstanceOfSatisfying(
@@ -111,7 +111,7 @@ class ArchitecturesTest {
     @Test
     void aScriptCannotReplaceAModuleOfTheEngine() {
         Script script = new Script("mine.py", Networks.LLAMA.source(), Map.of("layers", ""));
-        assertThatThrownBy(() -> TorchRuntime.instance().script(script))
+        assertThatThrownBy(() -> TorchRuntime.instance().script(TorchArchive.NETWORK_API, script))
                 .hasMessage(
                         "Cannot compile mine.py: Invalid module: layers (the engine has one of that name; rename it)");
     }
