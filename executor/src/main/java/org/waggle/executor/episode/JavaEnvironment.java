@@ -62,6 +62,11 @@ public record JavaEnvironment(
         return instance(className).annotate(group, episodes);
     }
 
+    @Override
+    public boolean supports(String mediaType) {
+        return instance(className).supports(mediaType);
+    }
+
     private static Environment instance(String className) {
         return UserClasses.instance(className, Environment.class, Environment.class.getName());
     }

@@ -39,6 +39,11 @@ public record JavaReward(
         return instance(className).judgesAlone();
     }
 
+    @Override
+    public boolean supports(String mediaType) {
+        return instance(className).supports(mediaType);
+    }
+
     private static Reward instance(String className) {
         return UserClasses.instance(className, Reward.class, Reward.class.getName() + " or CompletionReward");
     }
