@@ -76,3 +76,24 @@ def test_jpeg_size_is_near_pillows(pipelines, waggle, tmp_path):
     file = io.BytesIO()
     Image.open(tmp_path / line["file_name"]).save(file, "JPEG", quality=95)
     assert line["reward"] == pytest.approx(-file.tell() / 1000, rel=0.02)
+
+
+@pytest.mark.parametrize("mode", ["L", "P", "RGBA", "CMYK"])
+def test_files_have_the_colors_that_pillow_reads(mode, waggle):
+    for file_format in {"CMYK": ["JPEG", "TIFF"], "L": ["JPEG", "PNG"]}.get(mode, ["PNG"]):
+        picture(8, 8).convert(mode).save(file := io.BytesIO(), file_format)
+
+        decoded = waggle.jvm.org.waggle.flow.image.ImageFiles.decode(file.getvalue()).withChannels(3)
+
+        expected = tensor(Image.open(file).convert("RGB")).flatten()
+        torch.testing.assert_close(torch.tensor(list(decoded.values())), expected, rtol=0, atol=1.01 / 255)
+
+
+def test_a_python_reward_for_text_is_refused(pipelines, waggle, tmp_path):
+    (tmp_path / "text.py").write_text("def reward(completions, **kwargs):\n    return [len(c) for c in completions]\n")
+    options = ["--max-tokens=1", f"--reward={tmp_path}/text.py", f"--out={tmp_path}/images"]
+
+    code, _, error = waggle.execute(["generate", str(pipelines("ddim")), *options], b"")
+
+    assert code == 2
+    assert "name a parameter 'images' or 'outputs'" in error

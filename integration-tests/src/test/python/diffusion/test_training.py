@@ -88,12 +88,15 @@ def test_flow_grpo(name, pipelines, bridge, waggle, tmp_path):
     assert_same_update(waggle, run, policy, initial)
 
 
-@pytest.mark.parametrize("name", ["sd2", "sd3"])
-def test_denoising_loss_on_a_dataset_with_an_image_column(name, pipelines, bridge, waggle, tmp_path):
+@pytest.mark.parametrize(("name", "column"), [("sd2", "image.bytes"), ("sd3", "binary")])
+def test_denoising_loss_on_a_dataset_with_an_image_column(name, column, pipelines, bridge, waggle, tmp_path):
     image = Image.fromarray(np.random.default_rng(0).integers(0, 256, (16, 16, 3), dtype=np.uint8))
-    datasets.Dataset.from_dict({"text": [PROMPT], "image": [image]}).to_parquet(tmp_path / "train.parquet")
+    image.save(file := io.BytesIO(), "PNG")
+    datasets.Dataset.from_dict({"text": [PROMPT], "image": [image], "binary": [file.getvalue()]}).to_parquet(
+        tmp_path / "train.parquet"
+    )
     model = {"path": str(pipelines(name)), "prompts": {"type": "guided", "scale": 1}}
-    task = {"path": str(tmp_path / "train.parquet"), "held-out": 0, "columns": {"prompt": "text", "completion": "image.bytes"}}
+    task = {"path": str(tmp_path / "train.parquet"), "held-out": 0, "columns": {"prompt": "text", "completion": column}}
     run = train(waggle, tmp_path, model, task, {"type": "sft", "steps": 1, "batch-size": 1})
 
     policy, initial, seed = Reference(pipelines(name)), Reference(pipelines(name)), bridge.seed(5, "demonstration", 0, "noise")

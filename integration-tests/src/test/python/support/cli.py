@@ -15,7 +15,9 @@ ROOT = Path(__file__).resolve().parents[5]
 LAUNCHER = Path(os.environ.get("WAGGLE_LAUNCHER", ROOT / "waggle")).absolute()
 SPARK = ("--master", "local[2]", "--conf", "spark.ui.enabled=false")
 TIMEOUT_SECONDS = 900
-QUICK_START = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+QUICK_START = (
+    "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+)
 MAIN_CLASS = "org.waggle.driver.cli.Main"
 
 Row = dict[str, Any]

@@ -19,10 +19,10 @@ import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.CandidateScorer;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.PromptRoom;
 import org.waggle.executor.rollout.SingleTurns;
-import org.waggle.executor.score.ScoreWorker;
 
 /**
  * Generates outputs into a folder, one file each, and lists them in the layout of a Hugging Face image folder.
@@ -30,7 +30,7 @@ import org.waggle.executor.score.ScoreWorker;
  * @param index the file with a line of JSON for each output; the others lie beside it
  * @param scorer empty if there is no reward
  */
-record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<ScoreWorker> scorer) {
+record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<CandidateScorer> scorer) {
     private static final int SLOTS = 16;
 
     /**

@@ -18,6 +18,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.rollout.CandidateScorer;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
@@ -94,7 +95,7 @@ final class OutputOptions {
         return new OutputFiles(storage, new Path(folder, INDEX), chosen, scorer(chosen, shape, seed));
     }
 
-    private Optional<ScoreWorker> scorer(Sampler chosen, MediaShape shape, Seed seed) {
+    private Optional<CandidateScorer> scorer(Sampler chosen, MediaShape shape, Seed seed) {
         if (reward == null) {
             if (chosen.usesRewards()) {
                 throw RunException.input("Missing value: --reward (the sampler needs one)");

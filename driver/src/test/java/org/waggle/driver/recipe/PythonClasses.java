@@ -181,7 +181,8 @@ final class PythonClasses {
                 + phaseTypes().stream()
                         .map(type -> className(type) + "Phase")
                         .collect(Collectors.joining(", ", "from waggle._phases import ", "\n\n"))
-                + "__all__ = [\n" + each(all, method -> "    \"%s\",\n".formatted(className(method))) + "]\n"
+                + "__all__ = [\n"
+                + each(all.stream().map(PythonClasses::className).sorted().toList(), "    \"%s\",\n"::formatted) + "]\n"
                 + each(all, this::trainer);
     }
 

@@ -14,8 +14,6 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
@@ -23,7 +21,6 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.PlainSampler;
-import org.waggle.executor.score.ScoreWorker;
 
 /** A rollout that keeps what its sampler hands over. */
 public final class CollectedRollout implements Sampler.Rollout {
@@ -33,7 +30,7 @@ public final class CollectedRollout implements Sampler.Rollout {
     private final List<List<Completion>> completions = new ArrayList<>();
 
     private final List<Map<String, Double>> costs = new ArrayList<>();
-    private @Nullable ScoreWorker scorer;
+    private @Nullable CandidateScorer scorer;
     private List<Group> groups = List.of();
 
     /** A rollout of some requests, with nothing finished. */
@@ -93,12 +90,12 @@ public final class CollectedRollout implements Sampler.Rollout {
     }
 
     /** Lets the sampler score candidates as members of these groups, one for each request. */
-    void scoreWith(ScoreWorker worker, List<Group> empty) {
+    void scoreWith(CandidateScorer worker, List<Group> empty) {
         scorer = worker;
         groups = empty;
     }
 
-    private ScoreWorker scorer() {
+    private CandidateScorer scorer() {
         return Objects.requireNonNull(scorer, "usesRewards() must return true");
     }
 
@@ -110,22 +107,12 @@ public final class CollectedRollout implements Sampler.Rollout {
 
     @Override
     public List<Sampler.WeightedReward> rewards() {
-        Composer composer = scorer().composer().component();
-        return scorer().channels().rewards().entrySet().stream()
-                .map(channel -> new Sampler.WeightedReward(
-                        channel.getKey(),
-                        channel.getValue(),
-                        composer.linearWeight(channel.getKey())
-                                .orElseThrow(() ->
-                                        RunException.input("Invalid composer: must be weighted-sum, because the sampler"
-                                                + " differentiates the reward"))))
-                .filter(channel -> channel.weight() != 0)
-                .toList();
+        return scorer().weightedRewards();
     }
 
     @Override
     public StepContext step() {
-        return scorer().channels().context();
+        return scorer().step();
     }
 
     @Override

@@ -10,7 +10,6 @@ import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.score.ScoreWorker;
 
 /**
  * Samples groups for prompts that are tokenized already.
@@ -18,7 +17,7 @@ import org.waggle.executor.score.ScoreWorker;
  * @param slots sequences generated at once
  * @param scorer scores candidates for a sampler that {@link Sampler#usesRewards}
  */
-public record GroupSampling(GroupSampler sampler, int slots, Optional<ScoreWorker> scorer) {
+public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateScorer> scorer) {
     /** Returns a group for each request, with the id at the same index. */
     public List<Group> run(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
         Optional<Generator> own = policy.policy().generator(slots);

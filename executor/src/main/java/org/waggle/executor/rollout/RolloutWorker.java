@@ -17,7 +17,6 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
@@ -38,7 +37,7 @@ public record RolloutWorker(
         Seed runSeed,
         Seed drawSeed,
         int slots,
-        @Nullable ScoreWorker scorer)
+        @Nullable CandidateScorer scorer)
         implements Serializable {
 
     /** A worker whose sampler calls no reward. */

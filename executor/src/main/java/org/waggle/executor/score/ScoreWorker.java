@@ -1,6 +1,5 @@
 package org.waggle.executor.score;
 
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,9 +11,12 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.rollout.CandidateScorer;
 
 /**
  * Scores groups: every reward channel, then the composed reward.
@@ -22,7 +24,7 @@ import org.waggle.executor.guard.Guarded;
  * @param channels asks the channels
  * @param composer makes one reward of them
  */
-public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) implements Serializable {
+public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) implements CandidateScorer {
     /** The groups with their rewards, in their order. */
     public List<ScoredGroup> score(List<Group> groups) {
         return ScoringQueue.score(groups, group -> channels, this::compose);
@@ -42,6 +44,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
     }
 
     /** A group with its rewards. */
+    @Override
     public ScoredGroup score(Group group) {
         return score(List.of(group)).get(0);
     }
@@ -88,5 +91,26 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
                         ChannelWorker.about(group),
                         it -> ChannelWorker.checked(composer, group, Scores.of(it.compose(group, said, context))))
                 .values();
+    }
+
+    @Override
+    public List<Sampler.WeightedReward> weightedRewards() {
+        return channels.rewards().entrySet().stream()
+                .map(channel ->
+                        new Sampler.WeightedReward(channel.getKey(), channel.getValue(), weight(channel.getKey())))
+                .filter(channel -> channel.weight() != 0)
+                .toList();
+    }
+
+    private double weight(String channel) {
+        return composer.component()
+                .linearWeight(channel)
+                .orElseThrow(() -> RunException.input(
+                        "Invalid composer: must be weighted-sum, because the sampler differentiates the reward"));
+    }
+
+    @Override
+    public StepContext step() {
+        return channels.context();
     }
 }

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.source;
 
+import static org.apache.spark.sql.functions.base64;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.isnan;
 import static org.apache.spark.sql.functions.lit;
@@ -21,6 +22,7 @@ import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -92,7 +94,8 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     private static void requireNoColon(Path file) {
         if ("file".equals(file.toUri().getScheme()) && file.toUri().getPath().indexOf(':') >= 0) {
             throw RunException.input(
-                    "Cannot read data %s: the name of a local Parquet file and its folders must have no colon (rename it)",
+                    "Cannot read data %s: the name of a local Parquet file and its folders must have no colon (rename"
+                            + " it)",
                     Storage.shown(file));
         }
     }
@@ -196,6 +199,11 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         Column column = col(quoted(field.name()));
         if (isNested(field.dataType())) {
             return to_json(column);
+        }
+        if (field.dataType() instanceof BinaryType) {
+            // Some writers store text as binary. Unlike text, files such as images have NUL bytes.
+            Column text = column.cast(DataTypes.StringType);
+            return when(text.contains("\0"), base64(column)).otherwise(text);
         }
         boolean isFraction = field.dataType() instanceof DoubleType || field.dataType() instanceof FloatType;
         return (isFraction ? when(isnan(column), null).otherwise(column) : column).cast(DataTypes.StringType);

@@ -63,6 +63,9 @@ public final class ImageFiles {
                         "Invalid image: %d × %d pixels (must be at most %d in all)",
                         reader.getWidth(0), reader.getHeight(0), MAX_PIXELS);
             }
+            if (reader.getWidth(0) * reader.getHeight(0) == 1) {
+                throw RunException.input("Invalid image: 1 × 1 pixel (must be larger)");
+            }
             // The JPEG reader fills in what a truncated file lacks, and only warns.
             List<String> warnings = new ArrayList<>();
             reader.addIIOReadWarningListener((source, warning) -> warnings.add(warning));
@@ -88,12 +91,29 @@ public final class ImageFiles {
             }
             return new Image(1, height, width, gray);
         }
+        if (image.getColorModel().getColorSpace().getType() == ColorSpace.TYPE_CMYK) {
+            return ofInks(image);
+        }
         int[] pixels = image.getRGB(0, 0, width, height, null, 0, width);
         float[] values = new float[3 * pixels.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = (float) ((pixels[i % pixels.length] >> (16 - 8 * (i / pixels.length))) & LEVELS) / LEVELS;
         }
         return new Image(3, height, width, values);
+    }
+
+    /** Converts CMYK as Pillow does, where getRGB would brighten it. */
+    private static Image ofInks(BufferedImage image) {
+        int pixels = image.getHeight() * image.getWidth();
+        float[] inks = image.getRaster().getPixels(0, 0, image.getWidth(), image.getHeight(), (float[]) null);
+        int bands = inks.length / pixels;
+        float full = (1 << image.getColorModel().getComponentSize(0)) - 1f;
+        float[] values = new float[3 * pixels];
+        for (int i = 0; i < values.length; i++) {
+            int first = i % pixels * bands;
+            values[i] = (1 - inks[first + i / pixels] / full) * (1 - inks[first + 3] / full);
+        }
+        return new Image(3, image.getHeight(), image.getWidth(), values);
     }
 
     static byte[] png(Image image) {

@@ -64,7 +64,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
         }
         if (!WeightFiles.exist(folder.storage(), path(file))) {
             throw RunException.input(
-                    "Cannot read model %s: it has no %s (save it as safetensors with save_pretrained, or use type:"
+                    "Cannot read model %s: it has no %s (save it as safetensors without a variant, or use type:"
                             + " from-config for random weights)",
                     Storage.shown(folder.folder()), file);
         }

@@ -35,7 +35,7 @@ public record TreeSampling(
         int rollouts,
 
         @Default("5")
-        @Doc("Number of evenly spaced steps at which the tree branches, the initial noise included; at most steps.")
+        @Doc("Number of evenly spaced steps at which the tree branches, the initial noise included; capped at steps.")
         int branchings,
 
         @Default("10") @Doc("Lambda, the inverse temperature of the reward, > 0.")
@@ -54,7 +54,8 @@ public record TreeSampling(
     public TreeSampling {
         DenoisingSampler.check(steps, noise);
         Check.that(rollouts >= 1, "rollouts", rollouts, "must be >= 1");
-        Check.that(branchings >= 1 && branchings <= steps, "branchings", branchings, "must be from 1 to steps");
+        Check.that(branchings >= 1, "branchings", branchings, "must be >= 1");
+        branchings = Math.min(branchings, steps);
         Check.that(lambda > 0 && Double.isFinite(lambda), "lambda", lambda, "must be > 0");
         Check.that(width >= 1 && Double.isFinite(width), "width", width, "must be >= 1");
         Check.that(alpha > 0 && alpha < 1, "alpha", alpha, "must be in (0, 1)");

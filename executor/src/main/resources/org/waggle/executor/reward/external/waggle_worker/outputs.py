@@ -19,6 +19,8 @@ def output_keywords(function: Callable[..., Any], request: dict[str, Any]) -> di
     if not uris:
         return {}
     signature = inspect.signature(function, follow_wrapped=False)
+    if not signature.parameters.keys() & {"images", "outputs"}:
+        raise UsageError("the model does not generate text (name a parameter 'images' or 'outputs')")
     keywords: dict[str, list[Any]] = {"outputs": [base64.b64decode(uri.partition(",")[2]) for uri in uris]}
     if uris[0].startswith("data:image/") and importlib.util.find_spec("PIL"):
         image = importlib.import_module("PIL.Image")
