@@ -91,7 +91,7 @@ def test_files_have_the_colors_that_pillow_reads(mode, waggle):
 
 def test_a_python_reward_for_text_is_refused(pipelines, waggle, tmp_path):
     (tmp_path / "text.py").write_text("def reward(completions, **kwargs):\n    return [len(c) for c in completions]\n")
-    options = ["--max-tokens=1", f"--reward={tmp_path}/text.py", f"--out={tmp_path}/images"]
+    options = ["--max-tokens=1", f"--reward={{type: python, file: {tmp_path}/text.py}}", f"--out={tmp_path}/images"]
 
     code, _, error = waggle.execute(["generate", str(pipelines("ddim")), *options], b"")
 
