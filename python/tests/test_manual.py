@@ -55,5 +55,5 @@ def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
     assert names["agent"].turns.where("turn = 1").count() == 2 * 2 * 8
     assert "prediction_episode" in capsys.readouterr().out
 
-    exec(shortened(example("docs/agents.md", "waggle.Sft"), tmp_path), names)
+    exec(shortened(example("docs/agents.md", "waggle.Sft"), tmp_path).replace(" max_completion_length=8,", ""), names)
     assert [row.loss > 0 for row in names["warm"].metrics.collect()] == [True, True]
