@@ -14,9 +14,7 @@ import org.waggle.integration.component.Faults;
 /** The command line in a JVM of its own. */
 final class WaggleProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final int FILE_POLL_MILLIS = 2;
-    /** Other conditions read logs, which would take the CPUs from the process. */
-    private static final int POLL_MILLIS = 50;
+    private static final int POLL_MILLIS = 2;
 
     private final Process process;
     private final Path out;
@@ -72,23 +70,19 @@ final class WaggleProcess implements AutoCloseable {
 
     /** Waits until something is so, while the process runs. */
     WaggleProcess await(BooleanSupplier condition) throws IOException, InterruptedException {
-        return await(condition, POLL_MILLIS);
-    }
-
-    /** Waits for a file or folder to appear. */
-    WaggleProcess await(Path file) throws IOException, InterruptedException {
-        return await(() -> Files.exists(file), FILE_POLL_MILLIS);
-    }
-
-    private WaggleProcess await(BooleanSupplier condition, int pollMillis) throws IOException, InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (!process.isAlive() || System.nanoTime() > end) {
                 throw new AssertionError("It did not happen. " + err());
             }
-            TimeUnit.MILLISECONDS.sleep(pollMillis);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         return this;
+    }
+
+    /** Waits for a file or folder to appear. */
+    WaggleProcess await(Path file) throws IOException, InterruptedException {
+        return await(() -> Files.exists(file));
     }
 
     /** Its number. */
