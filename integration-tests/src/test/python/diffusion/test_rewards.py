@@ -1,6 +1,7 @@
 """Image rewards against transformers and Pillow."""
 
 import io
+import json
 
 import numpy as np
 import pytest
@@ -97,3 +98,25 @@ def test_a_python_reward_for_text_is_refused(pipelines, waggle, tmp_path):
 
     assert code == 2
     assert "name a parameter 'images' or 'outputs'" in error
+
+
+@pytest.mark.parametrize("kind", ["python", "trl"])
+def test_check_refuses_a_python_reward_for_text(kind, pipelines, waggle, tmp_path):
+    (tmp_path / "text.py").write_text("def reward(completions, **kwargs):\n    return [len(c) for c in completions]\n")
+    recipe = {"models": {"policy": str(pipelines("ddim"))}, "task": "prompts", "phases": [{"type": "raft", "steps": 1}]}
+    (tmp_path / "recipe.yaml").write_text(json.dumps(recipe | {"rewards": {"type": kind, "file": str(tmp_path / "text.py")}}))
+
+    code, _, error = waggle.execute(["check", str(tmp_path / "recipe.yaml")], b"")
+
+    assert code == 2
+    assert "name a parameter 'images' or 'outputs'" in error
+
+
+def test_generate_refuses_a_reward_that_scores_nothing(pipelines, waggle, tmp_path):
+    (tmp_path / "nan.py").write_text("def reward(outputs, **kwargs):\n    return [float('nan')] * len(outputs)\n")
+    options = ["--max-tokens=1", f"--reward={{type: trl, file: {tmp_path}/nan.py}}", f"--out={tmp_path}/images"]
+
+    code, _, error = waggle.execute(["generate", str(pipelines("ddim")), *options], b"")
+
+    assert code == 2
+    assert "it scored no sample" in error

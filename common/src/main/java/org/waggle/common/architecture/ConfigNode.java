@@ -92,6 +92,19 @@ public record ConfigNode(JsonNode node, String where) {
         }
     }
 
+    /** Refuses keys that are set to anything but null or false. */
+    public void requireUnset(String... keys) {
+        for (String key : keys) {
+            JsonNode value = node.path(key);
+            if (has(key) && !value.asText().equals("false")) {
+                throw unsupported(
+                        key,
+                        value.isValueNode() ? value.asText() : value.toString(),
+                        value.isBoolean() ? "false" : "null");
+            }
+        }
+    }
+
     /** Returns a list of strings, which is empty if the key is missing. */
     public List<String> texts(String key) {
         return list(key, JsonNode::isTextual, "strings")

@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "  waggle generate runs/arithmetic-grpo \"47+85=\" \"12+9=\" --temperature 0",
             "  waggle generate --model path/to/model --chat \"What is 12 + 30?\"",
             "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\"",
-            "  waggle generate google/ddpm-cifar10-32 --samples 4 --out images"
+            "  waggle generate google/ddpm-cifar10-32 --temperature 0 --out images"
         })
 final class GenerateCommand implements Callable<Integer> {
     @Parameters(

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Group;
@@ -14,6 +15,7 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
@@ -48,17 +50,28 @@ record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<Candid
             Request request = new Request(problem, prompt, 0, samples, seed.at(i), 0);
             Group group = sampling.run(policy, 0, List.of(new GroupId(1, 0, i)), List.of(request))
                     .get(0);
-            Optional<ScoredGroup> scored = scorer.map(worker -> worker.score(group));
+            Optional<ScoredGroup> scored = scorer.map(worker -> requireAnyReward(worker.score(group)));
             for (int place = 0; place < group.size(); place++) {
                 ObjectNode line = written(group, place, lines.size());
                 if (scored.isPresent()) {
-                    line.put("reward", scored.get().rewards()[place]);
+                    double reward = scored.get().rewards()[place];
+                    line.put("reward", Double.isNaN(reward) ? null : Double.valueOf(reward));
                 }
                 lines.add(line + "\n");
                 System.out.println(line);
             }
             storage.replace(index, String.join("", lines).getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    private static ScoredGroup requireAnyReward(ScoredGroup scored) {
+        if (DoubleStream.of(scored.rewards()).allMatch(Double::isNaN)) {
+            throw RunException.input(
+                    "Invalid --reward: it scored no sample of the prompt '%s' (%s)",
+                    scored.group().problem().prompt(),
+                    scored.group().completions().get(0).extra().getOrDefault(ScoredGroup.FAILURE, ""));
+        }
+        return scored;
     }
 
     private ObjectNode written(Group group, int place, int number) {

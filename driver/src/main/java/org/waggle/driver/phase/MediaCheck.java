@@ -15,6 +15,7 @@ import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.reward.external.PythonFunction;
 
 /**
  * Validates that the parts of a recipe work with what its model generates: text, or an attachment such as an image.
@@ -38,6 +39,17 @@ public record MediaCheck(Recipe recipe, String mediaType) {
             return Optional.empty();
         } catch (RunException e) {
             return Optional.of(new Objection("rewards", String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Validates the signatures of Python rewards. It starts Python, so {@link #objection} leaves it out.
+     *
+     * @throws RunException if one takes only text, and the model generates none
+     */
+    public void validatePythonRewards() {
+        if (!isText()) {
+            Components.find(recipe, PythonFunction.class).forEach(PythonFunction::requireOutputs);
         }
     }
 

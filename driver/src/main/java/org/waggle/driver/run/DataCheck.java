@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.phase.RewardHacking;
@@ -69,6 +70,7 @@ public final class DataCheck implements AutoCloseable {
                         .environment());
         for (Recipe part : opened.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+            new MediaCheck(part, model.mediaType()).validatePythonRewards();
             if (EnvironmentCheck.appliesTo(part)) {
                 new EnvironmentCheck(part, environment.orElseThrow(), model)
                         .hints()

@@ -12,8 +12,8 @@ import java.util.List;
  */
 final class AppendPass {
     /**
-     * Maximum number of tokens in a span. It bounds attention's masks and scores, and is a whole number of delta.py's
-     * chunks.
+     * Maximum number of tokens in a span. It bounds attention's masks and scores, and is a multiple of delta.py's chunk
+     * size.
      */
     static final int SPAN_TOKENS = 128;
 

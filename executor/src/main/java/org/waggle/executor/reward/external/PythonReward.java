@@ -35,7 +35,7 @@ public record PythonReward(
         @Doc("Timeout per call in seconds, after which the process is killed; keep it below"
                 + " engine.component-timeout-seconds.")
         int timeoutSeconds)
-        implements Reward {
+        implements Reward, PythonFunction {
     /** Checks what can be checked without Python. */
     public PythonReward {
         Check.that(!file.isBlank(), "file", "''", "must be a Python file");
@@ -65,10 +65,23 @@ public record PythonReward(
         request.put("convention", "python").put("function", function).put("has_outputs", Columns.hasOutputs(group));
         request.set("text", Columns.of(group, context.optionalColumns()));
         request.set("typed", Columns.typed(group));
+        return Reply.parse(toString(), call(request));
+    }
+
+    @Override
+    public void requireOutputs() {
+        Reply.checked(
+                toString(),
+                call(JsonNodeFactory.instance
+                        .objectNode()
+                        .put("convention", "require-outputs")
+                        .put("function", function)));
+    }
+
+    private String call(ObjectNode request) {
         Supplier<PythonProcess> start =
                 () -> PythonProcess.start(toString(), new ProcessBuilder(executable), Map.of("file", file));
-        return Reply.parse(
-                toString(), PythonCalls.of("", this).call(toString(), start, request.toString(), timeoutSeconds));
+        return PythonCalls.of("", this).call(toString(), start, request.toString(), timeoutSeconds);
     }
 
     @Override

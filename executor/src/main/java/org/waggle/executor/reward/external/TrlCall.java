@@ -77,6 +77,10 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
                         () -> send("inspect", JSON.objectNode()).path("async").asBoolean());
     }
 
+    void requireOutputs() {
+        send("require-outputs", JSON.objectNode());
+    }
+
     /** Returns each completion's score and logged columns. The metrics of a call travel with its first completion. */
     private List<JsonNode> results(ObjectNode request) {
         JsonNode response = isAsync() ? sendConcurrently("trl-async", request) : send("trl", request);

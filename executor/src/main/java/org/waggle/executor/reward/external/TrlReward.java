@@ -29,7 +29,7 @@ public record TrlReward(
 
         @Default("600") @Doc("Time limit of one call in seconds, including imports.")
         int timeoutSeconds)
-        implements Reward, PythonComponent {
+        implements Reward, PythonComponent, PythonFunction {
     /** Validates the settings without reading the file. */
     public TrlReward {
         Check.that(file.matches(PythonCode.FILE), "file", file, "must be a .py file");
@@ -57,8 +57,13 @@ public record TrlReward(
         return fromFile().concurrentGroups();
     }
 
-    private Reward fromFile() {
-        return bind(PythonProgram.ofFile(this), TrainerState.NONE);
+    @Override
+    public void requireOutputs() {
+        fromFile().requireOutputs();
+    }
+
+    private TrlCall fromFile() {
+        return new TrlCall(this, PythonProgram.ofFile(this), TrainerState.NONE);
     }
 
     @Override

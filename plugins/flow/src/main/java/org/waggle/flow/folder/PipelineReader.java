@@ -99,7 +99,7 @@ final class PipelineReader {
 
     private Scheduler betas() {
         BetaScheduler scheduler = new BetaScheduler(config(ModelIndex.SCHEDULER), index.pipeline());
-        scheduler.substitution().ifPresent(hints::add);
+        scheduler.hint().ifPresent(hints::add);
         return scheduler;
     }
 

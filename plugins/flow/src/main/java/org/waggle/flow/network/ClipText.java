@@ -19,7 +19,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 public record ClipText(ModuleDefinition module, int width, int projection, int positions) {
     /** Reads the configuration of a text model. */
     public static ClipText of(ConfigNode config, int projection) {
-        Declaration.refuse(config, "use_attention_mask");
+        config.requireUnset("use_attention_mask");
         int width = config.size("hidden_size", 512);
         int positions = config.size("max_position_embeddings", 77);
         Declaration declared = ClipLayers.of(config, "text_model", width, 8)

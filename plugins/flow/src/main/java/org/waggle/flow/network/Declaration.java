@@ -81,11 +81,6 @@ final class Declaration {
         return new ModuleDefinition(Script.of(Declaration.class, script, all), weights, settings);
     }
 
-    /** Refuses keys that are set to anything but null or false. */
-    static void refuse(ConfigNode config, String... keys) {
-        Stream.of(keys).forEach(key -> config.require(key, false));
-    }
-
     /** Returns a required list of widths, each a positive multiple of a number. */
     static List<Integer> widths(ConfigNode config, String key, int multipleOf) {
         List<Integer> widths = config.integers(key);

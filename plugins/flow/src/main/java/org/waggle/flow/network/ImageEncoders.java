@@ -22,7 +22,7 @@ public final class ImageEncoders {
     public static ModuleDefinition resnet(ConfigNode config, ConfigNode processor, int labels, int resolution) {
         config.require("hidden_act", "relu");
         config.require("num_channels", 3);
-        Declaration.refuse(config, "downsample_in_first_stage", "downsample_in_bottleneck");
+        config.requireUnset("downsample_in_first_stage", "downsample_in_bottleneck");
         boolean isBasic = config.oneOf("layer_type", "bottleneck", "basic").equals("basic");
         List<Integer> widths = Declaration.widths(config, "hidden_sizes", 1);
         List<Integer> depths = config.integers("depths");

@@ -38,7 +38,7 @@ public final class Unet {
         config.require("mid_block_type", "UNetMidBlock2D");
         Stream.of("downsample_type", "upsample_type").forEach(key -> config.require(key, "conv"));
         config.require("add_attention", true);
-        Declaration.refuse(config, "attn_norm_num_groups");
+        config.requireUnset("attn_norm_num_groups");
         return new Unet(config, 0).network();
     }
 
@@ -48,11 +48,9 @@ public final class Unet {
         config.require("attention_type", "default");
         config.require("cross_attention_dim", textWidth);
         Stream.of("conv_in_kernel", "conv_out_kernel").forEach(key -> config.require(key, 3));
-        Declaration.refuse(
-                config, "addition_embed_type", "encoder_hid_dim", "time_cond_proj_dim", "num_attention_heads");
-        Declaration.refuse(config, "only_cross_attention", "dual_cross_attention", "cross_attention_norm");
-        Declaration.refuse(
-                config, "time_embedding_act_fn", "timestep_post_act", "reverse_transformer_layers_per_block");
+        config.requireUnset("addition_embed_type", "encoder_hid_dim", "time_cond_proj_dim", "num_attention_heads");
+        config.requireUnset("only_cross_attention", "dual_cross_attention", "cross_attention_norm");
+        config.requireUnset("time_embedding_act_fn", "timestep_post_act", "reverse_transformer_layers_per_block");
         return new Unet(config, textWidth).network();
     }
 
@@ -60,7 +58,7 @@ public final class Unet {
         config.require("act_fn", "silu");
         config.require("time_embedding_type", "positional");
         config.require("resnet_time_scale_shift", "default");
-        Declaration.refuse(config, "center_input_sample", "class_embed_type", "num_class_embeds");
+        config.requireUnset("center_input_sample", "class_embed_type", "num_class_embeds");
         if (config.number("mid_block_scale_factor", 1) != 1) {
             throw config.invalid("mid_block_scale_factor", "1");
         }

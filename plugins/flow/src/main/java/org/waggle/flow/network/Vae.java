@@ -19,7 +19,7 @@ public record Vae(ModuleDefinition module, Extent image) {
         config.require("mid_block_add_attention", true);
         config.require("latent_channels", latent.channels());
         Stream.of("in_channels", "out_channels").forEach(key -> config.require(key, 3));
-        Declaration.refuse(config, "latents_mean", "latents_std");
+        config.requireUnset("latents_mean", "latents_std");
         requireBlocks(config, "down_block_types", "DownEncoderBlock2D");
         requireBlocks(config, "up_block_types", "UpDecoderBlock2D");
         int groups = config.size("norm_num_groups", 32);

@@ -14,6 +14,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
@@ -88,16 +89,10 @@ public record ImageClassifier(
     }
 
     private static double logSum(float[] logits, IntPredicate among) {
-        double max = IntStream.range(0, logits.length)
+        return Softmax.logSum(IntStream.range(0, logits.length)
                 .filter(among)
                 .mapToDouble(i -> logits[i])
-                .max()
-                .orElseThrow();
-        return max
-                + Math.log(IntStream.range(0, logits.length)
-                        .filter(among)
-                        .mapToDouble(i -> Math.exp(logits[i] - max))
-                        .sum());
+                .toArray());
     }
 
     private List<String> labels(Problem problem) {

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Particle;

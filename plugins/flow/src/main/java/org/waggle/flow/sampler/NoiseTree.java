@@ -6,6 +6,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.denoise.Chain;

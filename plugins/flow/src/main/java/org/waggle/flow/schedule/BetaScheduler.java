@@ -3,7 +3,6 @@ package org.waggle.flow.schedule;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.failure.RunException;
 
@@ -47,7 +46,7 @@ public final class BetaScheduler implements Scheduler {
      * @param pipeline the pipeline's class; DDIMPipeline converts its scheduler to DDIM
      */
     public BetaScheduler(ConfigNode config, String pipeline) {
-        Stream.of("thresholding", "rescale_betas_zero_snr", "trained_betas").forEach(key -> config.require(key, false));
+        config.requireUnset("thresholding", "rescale_betas_zero_snr", "trained_betas");
         this.name = config.oneOf("_class_name", DDPM, OTHERS);
         this.isAncestral = name.equals(DDPM) && !pipeline.equals("DDIMPipeline");
         this.hasLargeVariance = isAncestral
@@ -56,7 +55,7 @@ public final class BetaScheduler implements Scheduler {
         this.prediction = config.oneOf("prediction_type", "epsilon", "v_prediction", "sample");
         this.spacing = config.oneOf("timestep_spacing", "leading", "linspace", "trailing");
         this.offset = config.integer("steps_offset", 0);
-        this.limit = config.flag("clip_sample", substitution().isEmpty())
+        this.limit = config.flag("clip_sample", isExact())
                 ? config.number("clip_sample_range", 1)
                 : Double.POSITIVE_INFINITY;
         this.endsClean = isAncestral || config.flag("set_alpha_to_one", true);
@@ -86,9 +85,17 @@ public final class BetaScheduler implements Scheduler {
         return Math.pow(Math.cos((share + 0.008) / 1.008 * Math.PI / 2), 2);
     }
 
-    /** Returns a hint if DDIM replaces the folder's scheduler. */
-    public Optional<String> substitution() {
-        return name.equals(DDPM) || name.equals(DDIM)
+    private boolean isExact() {
+        return name.equals(DDPM) || name.equals(DDIM);
+    }
+
+    /** Returns a hint if DDIM replaces the folder's scheduler, or if that one needs many steps. */
+    public Optional<String> hint() {
+        if (hasLargeVariance) {
+            return Optional.of("with the sampler plain, this model's DDPM steps leave noise unless there are hundreds;"
+                    + " temperature 0 samples with DDIM, which needs about 10");
+        }
+        return isExact()
                 ? Optional.empty()
                 : Optional.of("the model's %s is replaced by %s with the same settings".formatted(name, DDIM));
     }

@@ -2,7 +2,6 @@ package org.waggle.flow.schedule;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
 
 /**
@@ -22,15 +21,14 @@ public record FlowScheduler(int trainSteps, double shift) implements Scheduler {
     /** Reads {@code scheduler_config.json}. */
     public static FlowScheduler of(ConfigNode config) {
         config.require("_class_name", "FlowMatchEulerDiscreteScheduler");
-        Stream.of(
-                        "use_dynamic_shifting",
-                        "invert_sigmas",
-                        "shift_terminal",
-                        "stochastic_sampling",
-                        "use_karras_sigmas",
-                        "use_exponential_sigmas",
-                        "use_beta_sigmas")
-                .forEach(key -> config.require(key, false));
+        config.requireUnset(
+                "use_dynamic_shifting",
+                "invert_sigmas",
+                "shift_terminal",
+                "stochastic_sampling",
+                "use_karras_sigmas",
+                "use_exponential_sigmas",
+                "use_beta_sigmas");
         if (config.number("shift", 1) <= 0) {
             throw config.invalid("shift", "> 0");
         }

@@ -1,12 +1,12 @@
 package org.waggle.flow.task;
 
 import java.util.List;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
+import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.RunException;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.DifferentiableReward;
@@ -44,12 +44,8 @@ public record PointDensity(
     }
 
     private double logDensity(float[] x) {
-        double[] joint =
-                centers.stream().mapToDouble(center -> logJoint(x, center)).toArray();
-        double max = DoubleStream.of(joint).max().orElseThrow();
-        return max
-                + Math.log(
-                        DoubleStream.of(joint).map(each -> Math.exp(each - max)).sum());
+        return Softmax.logSum(
+                centers.stream().mapToDouble(center -> logJoint(x, center)).toArray());
     }
 
     private double logJoint(float[] x, List<Double> center) {

@@ -13,14 +13,20 @@ from waggle_worker.columns import accepted
 from waggle_worker.errors import UsageError
 
 
+def require_outputs(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, Any]:
+    """Raises UsageError for a reward that takes only text. The response is empty."""
+    if not inspect.signature(function, follow_wrapped=False).parameters.keys() & {"images", "outputs"}:
+        raise UsageError("the model does not generate text (name a parameter 'images' or 'outputs')")
+    return {}
+
+
 def output_keywords(function: Callable[..., Any], request: dict[str, Any]) -> dict[str, list[Any]]:
     """Returns those that a reward takes of `outputs`, as bytes, and `images`, as Pillow images. A text model has neither."""
     uris = request["text"].get("outputs") if request.get("has_outputs") else None
     if not uris:
         return {}
+    require_outputs(function, request)
     signature = inspect.signature(function, follow_wrapped=False)
-    if not signature.parameters.keys() & {"images", "outputs"}:
-        raise UsageError("the model does not generate text (name a parameter 'images' or 'outputs')")
     keywords: dict[str, list[Any]] = {"outputs": [base64.b64decode(uri.partition(",")[2]) for uri in uris]}
     if uris[0].startswith("data:image/") and importlib.util.find_spec("PIL"):
         image = importlib.import_module("PIL.Image")

@@ -14,7 +14,7 @@ from typing import Any
 
 from waggle_worker.columns import accepted, columns_of
 from waggle_worker.errors import UsageError
-from waggle_worker.outputs import output_keywords
+from waggle_worker.outputs import output_keywords, require_outputs
 from waggle_worker.threads import MAIN
 
 
@@ -133,4 +133,4 @@ def inspected(function: Callable[..., Any], request: dict[str, Any]) -> dict[str
     return {"async": inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)}
 
 
-CONVENTIONS: dict[str, Any] = {"python": call_with_text, "trl": call_as_trl, "trl-async": await_as_trl, "inspect": inspected}
+CONVENTIONS: dict[str, Any] = {"python": call_with_text, "trl": call_as_trl, "trl-async": await_as_trl, "inspect": inspected, "require-outputs": require_outputs,}
