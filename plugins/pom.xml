@@ -11,10 +11,12 @@
   <!-- A new plugin is named twice, here and below; nowhere else. -->
   <modules>
     <module>agents</module>
+    <module>explore</module>
     <module>flow</module>
     <module>gym</module>
     <module>ml</module>
     <module>remote</module>
+    <module>search</module>
     <module>sql</module>
     <module>testbeds</module>
     <module>trackers</module>
@@ -23,10 +25,12 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-agents</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-explore</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-search</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-trackers</artifactId><version>${project.version}</version></dependency>
