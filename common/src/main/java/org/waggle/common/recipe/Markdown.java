@@ -3,6 +3,7 @@ package org.waggle.common.recipe;
 import static java.util.stream.Collectors.joining;
 
 import java.util.Collection;
+import java.util.stream.Stream;
 
 /** Formatting shared by the generated reference pages. */
 final class Markdown {
@@ -11,6 +12,13 @@ final class Markdown {
     /** Wraps text at 120 columns, never before a character that would start a list, quote or heading. */
     static String paragraph(String text) {
         return text.replaceAll("(.{1,120})(?:$| (?![-+*>#\\d]))", "$1\n");
+    }
+
+    /** Returns one line of a table. */
+    static String row(String... cells) {
+        return Stream.of(cells)
+                .map(cell -> cell.strip().replace("|", "\\|").replace('\n', ' '))
+                .collect(joining(" | ", "| ", " |\n"));
     }
 
     /** Joins names as comma-separated code spans. */

@@ -1,6 +1,7 @@
 package org.waggle.common.recipe;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
@@ -12,9 +13,10 @@ import org.waggle.common.spi.ComponentRegistry;
  * @param name its {@code type} in {@code phases}
  * @param about what it does, in a sentence
  * @param paper where it is described
+ * @param purpose its group in listings; if empty, that of the {@link Paper} that names it
  * @param keys keys of the phase that aren't the default, as YAML
  */
-public record TrainingMethod(String name, String about, String paper, String keys) {
+public record TrainingMethod(String name, String about, String paper, Optional<Purpose> purpose, String keys) {
     /** The methods of all plugins, by name. */
     public static SortedMap<String, TrainingMethod> of(ComponentRegistry registry) {
         SortedMap<String, TrainingMethod> methods = new TreeMap<>();
@@ -26,7 +28,10 @@ public record TrainingMethod(String name, String about, String paper, String key
     static TrainingMethod read(String name, String yaml) {
         YamlNode root = parsed(name, yaml);
         YamlNode keys = YamlPath.child(root, "keys").orElseThrow(() -> missing(name, "keys"));
-        return new TrainingMethod(name, text(root, name, "about"), text(root, name, "paper"), YamlText.of(keys));
+        Optional<Purpose> purpose = YamlPath.child(root, "purpose")
+                .map(value -> (Purpose) ScalarReader.read(Purpose.class, value, "purpose"));
+        return new TrainingMethod(
+                name, text(root, name, "about"), text(root, name, "paper"), purpose, YamlText.of(keys));
     }
 
     private static String text(YamlNode root, String name, String key) {

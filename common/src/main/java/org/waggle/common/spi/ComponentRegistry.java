@@ -16,6 +16,7 @@ import org.waggle.common.architecture.Architecture;
 public final class ComponentRegistry {
     private final Map<Class<?>, SortedMap<String, Class<?>>> axes = new ConcurrentHashMap<>();
     private final List<MethodFiles> unread = new ArrayList<>();
+    private final List<MethodFiles> files = new ArrayList<>();
     private final SortedMap<String, String> methods = new TreeMap<>();
     private final Set<Class<?>> replaceable = new HashSet<>();
     private final List<String> replaced = new ArrayList<>();
@@ -76,19 +77,28 @@ public final class ComponentRegistry {
 
     /**
      * Adds the methods that lie as {@code methods/NAME.yaml} beside a class: what each does, its paper, and its keys.
+     * Also adds the papers that lie as {@code papers/NAME.yaml} beside it.
      *
      * @param beside a class of the plugin
      */
     public synchronized ComponentRegistry addMethods(Class<?> beside) {
+        files.add(new MethodFiles(beside));
         unread.add(new MethodFiles(beside));
         return this;
     }
 
     /** The files of all methods, by name; read when they are first asked for, as most commands need none. */
     public synchronized SortedMap<String, String> methods() {
-        unread.forEach(files -> methods.putAll(files.texts()));
+        unread.forEach(plugin -> methods.putAll(plugin.methods()));
         unread.clear();
         return Collections.unmodifiableSortedMap(methods);
+    }
+
+    /** Reads the files of all papers, by name. */
+    public synchronized SortedMap<String, String> papers() {
+        SortedMap<String, String> papers = new TreeMap<>();
+        files.forEach(plugin -> papers.putAll(plugin.papers()));
+        return papers;
     }
 
     /** Which components of other jars took the place of one that comes with Waggle, a sentence each. */

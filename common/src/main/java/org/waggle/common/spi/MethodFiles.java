@@ -13,36 +13,52 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The files {@code methods/NAME.yaml} beside a class, in a jar or a folder of classes.
+ * The files {@code methods/NAME.yaml} and {@code papers/NAME.yaml} beside a class, in a jar or a folder of classes.
+ * Either folder may be missing, but not both.
  *
  * @param beside a class of the same package
  */
 record MethodFiles(Class<?> beside) {
+    private static final String METHODS = "methods";
+    private static final String PAPERS = "papers";
     private static final String ENDING = ".yaml";
 
-    /** Their texts by name. */
-    SortedMap<String, String> texts() {
-        String folder = beside.getPackageName().replace('.', '/') + "/methods";
+    /** Returns the texts of the methods by name. */
+    SortedMap<String, String> methods() {
+        return texts(METHODS);
+    }
+
+    /** Returns the texts of the papers by name. */
+    SortedMap<String, String> papers() {
+        return texts(PAPERS);
+    }
+
+    private SortedMap<String, String> texts(String folder) {
+        String packageFolder = beside.getPackageName().replace('.', '/');
         try {
             Path source = Path.of(
                     beside.getProtectionDomain().getCodeSource().getLocation().toURI());
             if (Files.isDirectory(source)) {
-                return texts(source.resolve(folder));
+                return texts(source.resolve(packageFolder), folder);
             }
             try (FileSystem jar = FileSystems.newFileSystem(source)) {
-                return texts(jar.getPath(folder));
+                return texts(jar.getPath(packageFolder), folder);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the methods beside " + beside.getName(), e);
+            throw new UncheckedIOException("Cannot read the %s beside %s".formatted(folder, beside.getName()), e);
         } catch (URISyntaxException e) {
             throw new IllegalStateException("Cannot find the jar of " + beside.getName(), e);
         }
     }
 
-    private static SortedMap<String, String> texts(Path folder) throws IOException {
+    private static SortedMap<String, String> texts(Path parent, String folder) throws IOException {
         SortedMap<String, String> texts = new TreeMap<>();
+        boolean hasEither = Files.exists(parent.resolve(METHODS)) || Files.exists(parent.resolve(PAPERS));
+        if (hasEither && !Files.exists(parent.resolve(folder))) {
+            return texts;
+        }
         List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(parent.resolve(folder))) {
             files = all.toList();
         }
         for (Path file : files) {

@@ -10,9 +10,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "methods",
         description = {
-            "Lists the training methods, each with a summary and its paper.",
-            "Use a method's name as the type of a recipe phase; any of its keys can be",
-            "overridden. Also lists the components, including rewards and evaluators."
+            "Lists the methods by purpose, each with a summary and its paper.",
+            "Use a training method's name as the type of a recipe phase; any of its keys can",
+            "be overridden. A component, such as a sampler, has its type in parentheses."
         },
         footer = {"", "Examples:", "  waggle methods", "  waggle methods dapo", "  waggle methods par"})
 final class MethodsCommand implements Callable<Integer> {
@@ -20,7 +20,9 @@ final class MethodsCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "Shows this method or component, with all its keys.")
+            description =
+                    "Shows this method or component, with its keys, its deviations from the paper and its measured"
+                            + " outcome.")
     private @Nullable String name;
 
     @Override

@@ -2,6 +2,7 @@ about: >-
   Advantage-weighted regression (AWR). Fine-tunes on every completion with a weight that grows exponentially with its
   reward.
 paper: Advantage-Weighted Regression, arXiv:1910.00177
+purpose: policy-optimization
 keys:
   type: rl
   advantage: exponential

@@ -2,6 +2,7 @@ about: >-
   Proximal Policy Optimization (PPO). Samples one completion per prompt and estimates advantages with GAE, using a value
   head on the policy as the critic.
 paper: Proximal Policy Optimization, arXiv:1707.06347
+purpose: policy-optimization
 keys:
   type: rl
   problems: 256

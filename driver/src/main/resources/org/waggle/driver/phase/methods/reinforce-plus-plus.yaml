@@ -1,5 +1,6 @@
 about: REINFORCE++, the clipped surrogate loss with batch-normalized advantages. Needs only one completion per prompt.
 paper: REINFORCE++, arXiv:2501.03262
+purpose: policy-optimization
 keys:
   type: rl
   problems: 256

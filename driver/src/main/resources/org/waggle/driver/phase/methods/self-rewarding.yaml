@@ -2,6 +2,7 @@ about: >-
   Iterative DPO on the policy's own completions. Pairs the best and worst completion per prompt from the preceding
   sample phase; repeat both phases with rounds.
 paper: Self-Rewarding Language Models, arXiv:2401.10020
+purpose: self-improvement
 keys:
   type: pairs
   task:
