@@ -8,6 +8,12 @@ score:
   after: [{type: dpo, task: {type: query, sql: SELECT * FROM rollout_pairs}}]
 self-rewarding: &sampled
   before: [{type: sample}]
+tulu-dpo: *sampled
+attribute-reward-model:
+  keys:
+    task:
+      <<: RATED
+      columns: {messages: prompt, completion: completion, helpfulness: helpfulness, verbosity: verbosity}
 temporal-self-rewarding: *sampled
 gui-g1:
   recipe: {rewards: {main: alternating, difficulty: {type: random, probability: 1}}}
@@ -45,6 +51,27 @@ spct:
 spark-coevo:
   before: [{type: sample}]
   keys: {task: {judge: *judge}, rewards: *right}
+spark-pairwise:
+  before: [{type: sample}]
+  keys: {task: {judge: {<<: *judge, compares: true}}, rewards: *right}
+spark-reflect:
+  before: [{type: sample}]
+rescore:
+  before: [{type: sample}]
+  after: [{type: temporal-self-rewarding}]
+# The policy first learns to write yes or no.
+judge-sft:
+  before: &critiqued
+    - {type: master-rm, model: policy, steps: 10, task: {task: LABELLED, judge: *judge}, optimizer: {learning-rate: 0.01}}
+    - type: score
+      model: policy
+      task: LABELLED
+      failed-rewards: drop
+      rewards: {own: {type: critiques, judge: {<<: *judge, model: policy, precision: float32, sampling: {max-tokens: 6}}}}
+meta-reward-model:
+  recipe: *with-reward-model
+  before: *critiqued
+  keys: {model: scorer}
 unified-reward-think:
   before: [{type: sample, task: {type: judgements, task: LABELLED, judge: *judge}, rewards: *right}]
   keys: {rewards: *right}

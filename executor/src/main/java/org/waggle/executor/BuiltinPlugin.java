@@ -45,6 +45,7 @@ import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.MeanScore;
 import org.waggle.executor.evaluator.PassAtK;
+import org.waggle.executor.evaluator.RewardAccuracy;
 import org.waggle.executor.objective.ActorCritic;
 import org.waggle.executor.objective.AdaptiveEntropyBonus;
 import org.waggle.executor.objective.BinaryCrossEntropy;
@@ -67,8 +68,10 @@ import org.waggle.executor.objective.Selm;
 import org.waggle.executor.objective.Simpo;
 import org.waggle.executor.objective.Slic;
 import org.waggle.executor.objective.SoftClippedRatio;
+import org.waggle.executor.objective.SquaredError;
 import org.waggle.executor.objective.TwoSidedClip;
 import org.waggle.executor.reward.Column;
+import org.waggle.executor.reward.Ensemble;
 import org.waggle.executor.reward.ExactMatch;
 import org.waggle.executor.reward.Finished;
 import org.waggle.executor.reward.FormatTags;
@@ -79,6 +82,7 @@ import org.waggle.executor.reward.Numeric;
 import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
+import org.waggle.executor.reward.SingleAnswer;
 import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
@@ -164,6 +168,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Objective.class, "entropy-sft", EntropySft.class)
                 .add(Objective.class, "actor-critic", ActorCritic.class)
                 .add(Objective.class, "binary-cross-entropy", BinaryCrossEntropy.class)
+                .add(Objective.class, "squared-error", SquaredError.class)
                 .add(Objective.class, "bradley-terry", BradleyTerry.class)
                 .add(Objective.class, "dpo", Dpo.class)
                 .add(Objective.class, "ipo", Ipo.class)
@@ -180,6 +185,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Reward.class, "environment", EnvironmentReward.class)
                 .add(Reward.class, "column", Column.class)
                 .add(Reward.class, "format-tags", FormatTags.class)
+                .add(Reward.class, "single-answer", SingleAnswer.class)
                 .add(Reward.class, "http", HttpReward.class)
                 .add(Reward.class, "finished", Finished.class)
                 .add(Reward.class, "inverted", Inverted.class)
@@ -188,6 +194,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Reward.class, "length", Length.class)
                 .add(Reward.class, "math", MathAnswer.class)
                 .add(Reward.class, "numeric", Numeric.class)
+                .add(Reward.class, "ensemble", Ensemble.class)
                 .add(Reward.class, "of-reference", OfReference.class)
                 .add(Reward.class, "python", PythonReward.class)
                 .add(Reward.class, "trl", TrlReward.class)
@@ -196,6 +203,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Evaluator.class, "best-of-majority", BestOfMajority.class)
                 .add(Evaluator.class, "contamination-audit", ContaminationAudit.class)
                 .add(Evaluator.class, "greedy", Greedy.class)
+                .add(Evaluator.class, "reward-accuracy", RewardAccuracy.class)
                 .add(Evaluator.class, "mean-score", MeanScore.class)
                 .add(Evaluator.class, "drift", Drift.class)
                 .add(Evaluator.class, "pass-at-k", PassAtK.class)

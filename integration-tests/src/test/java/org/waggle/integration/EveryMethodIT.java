@@ -62,6 +62,7 @@ class EveryMethodIT {
         writeRows("DEMONSTRATIONS", row -> reply("completion", row + 1));
         writeRows("PAIRS", row -> reply("chosen", row + 1) + ", " + reply("rejected", row));
         writeRows("LABELLED", row -> reply("completion", row + row % 2) + ", \"label\": " + (row % 2 == 1));
+        writeRows("RATED", row -> reply("completion", row) + ", \"helpfulness\": 3, \"verbosity\": " + row % 5);
         train("warm-up", withPaths("""
             models: {policy: "%s"}
             task: DEMONSTRATIONS
@@ -171,7 +172,7 @@ class EveryMethodIT {
                 .checkpoint(WARM_UP_STEPS)
                 .resolve("policy");
         return recipe.replaceAll(
-                        "PROMPTS|DEMONSTRATIONS|PAIRS|LABELLED",
+                        "PROMPTS|DEMONSTRATIONS|PAIRS|LABELLED|RATED",
                         "{type: dataset, path: '%s/$0.jsonl', held-out: 0}".formatted(folder))
                 .replace("MODEL", "'%s'".formatted(model));
     }

@@ -52,6 +52,12 @@ public record Completion(
      */
     public static final String INITIAL_LOG_RATIO = "initial_log_ratio";
 
+    /**
+     * Name in {@code attachments} of log π − log π_ref for each token at the sampling temperature, in nats, as floats.
+     * Present if the advantage estimator uses a reference policy.
+     */
+    public static final String REFERENCE_LOG_RATIOS = "reference_log_ratios";
+
     /** Name in {@code extra} of an episode's transcript; {@code Trajectory} reads it. */
     public static final String EPISODE = "episode";
 
@@ -98,6 +104,13 @@ public record Completion(
         Map<String, String> more = new TreeMap<>(extra);
         more.put(name, value);
         return new Completion(sample, tokens, text, trace, stop, origin, more, attachments);
+    }
+
+    /** Returns this completion with another attachment. */
+    public Completion attaching(String name, Attachment attachment) {
+        Map<String, Attachment> more = new TreeMap<>(attachments);
+        more.put(name, attachment);
+        return new Completion(sample, tokens, text, trace, stop, origin, extra, more);
     }
 
     /** The same with another trace. */

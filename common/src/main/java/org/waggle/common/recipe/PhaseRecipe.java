@@ -88,6 +88,11 @@ public interface PhaseRecipe extends Component {
     /** Loss that it descends. */
     Objective objective();
 
+    /** Returns whether one of its components needs a reference policy. */
+    default boolean usesReference() {
+        return objective().usesReference();
+    }
+
     /** Policy that the objective compares with; {@code none} where a phase has no such key. */
     default ReferenceRecipe reference() {
         return new ReferenceRecipe.None();
@@ -124,13 +129,14 @@ public interface PhaseRecipe extends Component {
                 && trained.adapter() instanceof AdapterRecipe.None) {
             found.add("Invalid phases.%s.reference: base (must have a model with an adapter)".formatted(name()));
         }
-        if (objective().usesReference() == reference() instanceof ReferenceRecipe.None) {
-            found.add("Invalid phases.%s.reference: %s (must %s: the objective %s a reference policy)"
+        if (usesReference() == reference() instanceof ReferenceRecipe.None) {
+            found.add("Invalid phases.%s.reference: %s (must %s: the %s %s a reference policy)"
                     .formatted(
                             name(),
                             Names.kebab(reference().getClass().getSimpleName()),
-                            objective().usesReference() ? "not be none" : "be none",
-                            objective().usesReference() ? "needs" : "doesn't use"));
+                            usesReference() ? "not be none" : "be none",
+                            usesReference() && !objective().usesReference() ? "advantage" : "objective",
+                            usesReference() ? "needs" : "doesn't use"));
         }
         return found;
     }

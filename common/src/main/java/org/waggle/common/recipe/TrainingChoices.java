@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.waggle.common.data.Choice;
 import org.waggle.common.recipe.DefaultKeys.Undecided;
+import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
@@ -70,14 +71,21 @@ record TrainingChoices(Choices recipe, Undecided key) {
     /** The base model equals the policy only until the adapter is trained, here or by an earlier run of a series. */
     String reference() {
         if (read(Objective.class, phase() + ".objective")
-                .filter(Objective::usesReference)
-                .isEmpty()) {
+                        .filter(Objective::usesReference)
+                        .isEmpty()
+                && !hasKlInReward()) {
             return "none";
         }
         boolean isNewAdapter = isType(model() + ".adapter", "lora")
                 && !isType("scheduled", "series")
                 && earlierPhases().map(recipe::model).noneMatch(model()::equals);
         return isNewAdapter ? "base" : "initial";
+    }
+
+    private boolean hasKlInReward() {
+        return read(AdvantageEstimator.class, phase() + ".advantage")
+                .filter(AdvantageEstimator::usesReference)
+                .isPresent();
     }
 
     /** With several updates, the objective's own importance ratios cover the staleness. */
@@ -95,7 +103,7 @@ record TrainingChoices(Choices recipe, Undecided key) {
 
     String klCoefficient() {
         boolean isLearned = rewardKinds().anyMatch(Reward.Kind::isLearned);
-        return isLearned && !isType(phase() + ".reference", "none") ? "0.05" : "0";
+        return isLearned && !hasKlInReward() && !isType(phase() + ".reference", "none") ? "0.05" : "0";
     }
 
     String minReward() {

@@ -57,6 +57,19 @@ public interface AdvantageEstimator extends StepComponent {
         throw new IllegalStateException("Cannot compute value targets: this advantage estimator has no critic");
     }
 
+    /**
+     * Returns the reward channel whose model gives the critic its initial values; empty for none. Only used if it
+     * {@link #usesCritic}.
+     */
+    default String initialCritic() {
+        return "";
+    }
+
+    /** Returns whether it reads {@link org.waggle.common.data.Completion#REFERENCE_LOG_RATIOS}. */
+    default boolean usesReference() {
+        return false;
+    }
+
     /** Completions that a group must have for its advantages to mean something; 2 where they are compared. */
     default int smallestGroup() {
         return 1;

@@ -23,6 +23,14 @@ public interface Objective extends Component {
         return 0;
     }
 
+    /**
+     * Returns the names of its {@link #values} if they regress on ratings; otherwise empty. A labelled phase then reads
+     * the problem's columns of these names instead of its label.
+     */
+    default List<String> attributes() {
+        return List.of();
+    }
+
     /** Returns whether its {@link #values} come from a trained head; a diffusion policy computes its own. */
     default boolean trainsValueHead() {
         return values() > 0;

@@ -21,8 +21,9 @@ import org.waggle.executor.gradient.CriticValues;
  */
 record Critics(Reinforcement phase, int nodes) {
     /**
-     * Returns the first batch's mean reward for each node whose critic is new, that is, predicts 0 everywhere. AdamW
-     * moves a bias by about its learning rate per update, so it would take thousands of them to get there.
+     * Returns the first batch's mean reward, less the mean initial value, for each node whose value head is new, that
+     * is, predicts 0 everywhere. AdamW moves a bias by about its learning rate per update, so it would take thousands
+     * of them to get there.
      */
     Map<Integer, Float> initialBiases(Step step, Scored scored) {
         Map<Integer, Float> biases = new TreeMap<>();
@@ -30,9 +31,12 @@ record Critics(Reinforcement phase, int nodes) {
                 node < nodes && step.inPhase() == 1 && phase.objective().valueBias();
                 node++) {
             Batch batch = scored.of(node, List.of());
-            Moments values = batch.tokenMoments(CriticValues::of);
+            Moments values = batch.tokenMoments(CriticValues::ofHead);
             if (values.count() > 0 && values.mean() == 0 && values.squares() == 0) {
-                biases.put(node, (float) Moments.ofRewards(batch.groups()).mean());
+                double initial = phase.advantage().initialCritic().isEmpty()
+                        ? 0
+                        : batch.tokenMoments(CriticValues::of).mean();
+                biases.put(node, (float) (Moments.ofRewards(batch.groups()).mean() - initial));
             }
         }
         return biases;

@@ -18,12 +18,15 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
+import org.waggle.executor.gradient.RatingWorker;
 import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** Training of a judge on replies that are labelled right or wrong. */
-@Doc("Trains an outcome or process reward model on completions with correctness labels.")
+/** Training of a judge on replies that are labelled right or wrong, or rated. */
+@Doc("Trains an outcome or process reward model on completions with correctness labels or ratings.")
 public record Labelled(
         @Doc("Phase name in metrics and progress output. Defaults to its type.")
         String name,
@@ -40,7 +43,7 @@ public record Labelled(
         @Default("\"\\n\"") @Doc("Separator between reasoning steps, for completions with one label per step.")
         String separator,
 
-        @Default("binary-cross-entropy") @Doc("Loss function. Must accept labels.")
+        @Default("binary-cross-entropy") @Doc("Loss function. Must accept labels or ratings.")
         Objective objective,
 
         @Default("{learning-rate: auto 1e-5, schedule: {shape: linear, warm-up: 10}}")
@@ -62,12 +65,18 @@ public record Labelled(
 
     @Override
     public Set<TrainingSignal> signals() {
-        return Set.of(TrainingSignal.LABELS);
+        return Set.of(isRated() ? TrainingSignal.DEMONSTRATIONS : TrainingSignal.LABELS);
+    }
+
+    private boolean isRated() {
+        return !objective.attributes().isEmpty();
     }
 
     @Override
     public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
-        return new LabelWorker(task, seed, shape.maxPositions(), new Steps(separator));
+        return isRated()
+                ? new RatingWorker(task, seed, shape.maxPositions(), objective.attributes())
+                : new LabelWorker(task, seed, shape.maxPositions(), new Steps(separator));
     }
 
     @Override
@@ -78,7 +87,9 @@ public record Labelled(
                     "Invalid phases.%s.objective: it does not use labels (must be binary-cross-entropy, or another objective that does)"
                             .formatted(name));
         }
-        if (!recipe.task().hasLabels()) {
+        if (isRated()) {
+            found.addAll(missingRatings(DerivedTask.source(recipe.task())));
+        } else if (!recipe.task().hasLabels()) {
             found.add(
                     "Invalid phases.%s: the task has no labels (must have completions, with their labels in columns.label)"
                             .formatted(name));
@@ -86,8 +97,27 @@ public record Labelled(
         return found;
     }
 
+    /** Rows may lack a rating, so a misspelt attribute would otherwise stay untrained. */
+    private List<String> missingRatings(Task source) {
+        if (!(source instanceof RowTask rows)) {
+            return List.of();
+        }
+        List<String> missing = objective.attributes().stream()
+                .filter(attribute -> !rows.columns().containsKey(attribute))
+                .toList();
+        return missing.isEmpty()
+                ? List.of()
+                : List.of(
+                        "Invalid phases.%s: the task has no ratings of %s (must have them in its columns, as in {prompt: prompt, completion: response, %3$s: %3$s})"
+                                .formatted(name, missing, missing.get(0)));
+    }
+
     @Override
     public void validate(Task rows, Problem problem) {
+        if (isRated()) {
+            RatingWorker.ratings(problem, objective.attributes());
+            return;
+        }
         LabelledReply reply = rows.labelledReply(problem, new Seed(0));
         int listed = ReservedExtra.json(problem, ReservedExtra.STEPS).size();
         int count = listed > 0 ? listed : new Steps(separator).count(reply.text());

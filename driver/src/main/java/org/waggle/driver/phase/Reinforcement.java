@@ -24,6 +24,7 @@ import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.SamplerFit;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
@@ -140,6 +141,11 @@ public record Reinforcement(
     }
 
     @Override
+    public boolean usesReference() {
+        return objective.usesReference() || advantage.usesReference();
+    }
+
+    @Override
     public int updatesPerStep() {
         return epochs * miniBatches;
     }
@@ -199,7 +205,7 @@ public record Reinforcement(
     public List<String> contradictions(String key, NodeRecipe node) {
         String objection = composer.objection(node.rewards().keySet());
         return objection.isEmpty()
-                ? List.of()
+                ? InitialCritic.contradictions(this, node.rewards())
                 : List.of("Invalid %s.rewards: composer of phase %s: %s".formatted(key, name, objection));
     }
 
@@ -216,6 +222,23 @@ public record Reinforcement(
                             .formatted(name));
         }
         return found;
+    }
+
+    private List<String> contradictionsOfAdvantage(Recipe recipe) {
+        if (advantage.usesReference() && !recipe.nodes().isEmpty()) {
+            return List.of(
+                    "Invalid phases.%s.advantage: it uses a reference policy (must not with nodes; set the objective's kl-coefficient instead)"
+                            .formatted(name));
+        }
+        return InitialCritic.contradictions(this, recipe.rewards());
+    }
+
+    private List<String> contradictionsOfSampler(Recipe recipe) {
+        return new SamplerFit(
+                        recipe.engine().slots(),
+                        allocator.sizeOfEveryGroup().orElse(1),
+                        recipe.rewards().keySet())
+                .contradictions("phases.%s.sampler".formatted(name), sampler);
     }
 
     /** A critic sees completions while the policy that draws them is open. */
@@ -245,8 +268,10 @@ public record Reinforcement(
         }
         found.addAll(contradictionsOfCompletions());
         found.addAll(contradictionsOfCritic(recipe));
+        found.addAll(contradictionsOfAdvantage(recipe));
         found.addAll(new ServerLimits(this, recipe.rollouts()).contradictions());
         found.addAll(new EnvironmentLimits(this, recipe).contradictions());
+        found.addAll(contradictionsOfSampler(recipe));
         if (objective.comparesPairs() && !selector.picksPairs()) {
             found.add(
                     "Invalid phases.%s.selector: it does not select pairs (must select pairs for a pairwise objective)"

@@ -3,6 +3,7 @@ package org.waggle.driver.phase;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.Pick;
@@ -12,6 +13,7 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.plan.TrainingPlan;
+import org.waggle.driver.stage.AnnotationStage;
 import org.waggle.driver.stage.LearnStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
@@ -19,6 +21,7 @@ import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.stage.SelectStage;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.gradient.ItemWorker;
+import org.waggle.executor.gradient.ReferenceLogRatios;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 
@@ -50,8 +53,9 @@ final class ReinforcementSource implements ExperienceSource {
         List<ScoreWorker> judges = scoreWorkers(step, learning);
         Scored own = rollouts.draw(decisions, judges, policies);
         Exchange.Round round = exchange.after(decisions, judges, own, policies);
-        Map<Integer, Float> biases = critics.initialBiases(step, round.scored());
-        Scored scored = Critics.withBiases(biases, round.scored());
+        Scored annotated = withLogRatios(step, round.scored(), policies);
+        Map<Integer, Float> biases = critics.initialBiases(step, annotated);
+        Scored scored = Critics.withBiases(biases, annotated);
         List<Pick> picks = decisions.picks(scored.summaries());
         TrainingPlan plan = TrainingPlan.of(
                 picks,
@@ -61,7 +65,7 @@ final class ReinforcementSource implements ExperienceSource {
         ItemWorker worker = new ItemWorker(decisions.estimators(node -> scored.of(node, picks)), round.behaviour());
         SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
         numbers.putAll(round.numbers());
-        numbers.putAll(critics.metrics(scored));
+        numbers.putAll(advantageMetrics(scored));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());
         context.describe(step.stage("select"));
@@ -86,6 +90,28 @@ final class ReinforcementSource implements ExperienceSource {
     public Lookahead sampleAhead(Step step, Policies policies, ComponentStates states) {
         return rollouts.drawAhead(
                 decisions(step, states), scoreWorkers(step, new LearnStage(context, step, states)), policies);
+    }
+
+    private Scored withLogRatios(Step step, Scored scored, Policies policies) {
+        if (!phase.advantage().usesReference()) {
+            return scored;
+        }
+        context.describe(step.stage("reference"));
+        return new AnnotationStage(context)
+                .withReference(
+                        scored,
+                        policies,
+                        new ReferenceLogRatios(context.engine().microBatchTokens())::noted);
+    }
+
+    private Map<String, Double> advantageMetrics(Scored scored) {
+        Map<String, Double> metrics = new TreeMap<>(critics.metrics(scored));
+        if (phase.advantage().usesReference()) {
+            metrics.put(
+                    "rollout_kl",
+                    scored.of(0, List.of()).tokenMoments(ReferenceLogRatios::of).mean());
+        }
+        return metrics;
     }
 
     private NodeDecisions decisions(Step step, ComponentStates states) {

@@ -14,9 +14,7 @@ public final class RewardHacking {
     public static String hint(Recipe recipe) {
         List<String> found = new ArrayList<>();
         for (PhaseRecipe phase : recipe.phases()) {
-            if (phase instanceof Reinforcement rl
-                    && rl.trains()
-                    && !rl.objective().usesReference()) {
+            if (phase instanceof Reinforcement rl && rl.trains() && !rl.usesReference()) {
                 List<String> learned = recipe.of(rl).rewards().entrySet().stream()
                         .filter(channel -> channel.getValue().kind().isLearned())
                         .map(Map.Entry::getKey)

@@ -2,6 +2,7 @@ package org.waggle.driver.phase;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
@@ -30,6 +31,7 @@ final class RolloutRounds {
     private final Reinforcement phase;
     private final RunContext context;
     private final ScoreStage scoreStage;
+    private final Optional<InitialCritic> initialCritic;
 
     /** Samples and scores one round. */
     @FunctionalInterface
@@ -42,6 +44,7 @@ final class RolloutRounds {
         this.phase = phase;
         this.context = context;
         this.scoreStage = new ScoreStage(context);
+        this.initialCritic = InitialCritic.of(phase, context);
     }
 
     /** Runs rounds until every node has enough completions, and merges them. */
@@ -83,6 +86,7 @@ final class RolloutRounds {
         }
         if (phase.objective().trainsValueHead()) {
             notes.add(new CriticValues(tokens)::noted);
+            initialCritic.ifPresent(notes::add);
         }
         return notes.stream()
                 .reduce((first, next) -> (policy, groups) -> next.of(policy, first.of(policy, groups)))
@@ -109,7 +113,7 @@ final class RolloutRounds {
                 context.seed(node),
                 context.seed().at("rollout"),
                 context.engine().slots(),
-                phase.sampler().usesRewards() ? judges.get(node) : null));
+                judges.get(node).guiding(phase.sampler()).orElse(null)));
     }
 
     private Environment withRewards(Environment environment, int node, Step step) {

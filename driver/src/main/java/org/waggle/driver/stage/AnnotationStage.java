@@ -2,6 +2,7 @@ package org.waggle.driver.stage;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
@@ -12,6 +13,7 @@ import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
+import org.waggle.executor.policy.OpenPolicy;
 
 /** Adds what needs the trainer's weights, such as entropies and critic values, to groups that are already scored. */
 public final class AnnotationStage {
@@ -27,9 +29,19 @@ public final class AnnotationStage {
         if (RolloutStage.NO_NOTES.equals(notes)) {
             return scored;
         }
-        LaneWork lane = new LaneWork(PolicyGather.of(context, policies), notes);
-        JavaRDD<ArrowBatch> annotated = GatherRdd.of(
-                        scored.batches(), 0, List.of(policies.weights()), context.lanes(), lane)
+        return run(scored, List.of(policies.weights()), new LaneWork(PolicyGather.of(context, policies), notes));
+    }
+
+    /** As {@link #run}, with the reference policy. Without weights of its own, that is the adapter's base model. */
+    public Scored withReference(Scored scored, Policies policies, RolloutStage.Notes notes) {
+        return run(
+                scored,
+                policies.reference().stream().toList(),
+                new LaneWork(PolicyGather.ofReference(context, policies), notes));
+    }
+
+    private Scored run(Scored scored, List<JavaRDD<WeightShard>> weights, LaneWork lane) {
+        JavaRDD<ArrowBatch> annotated = GatherRdd.of(scored.batches(), 0, weights, context.lanes(), lane)
                 .persist(context.storage());
         return new Scored(annotated, ScoreStage.summaries(annotated), List.of(scored), () -> {});
     }
@@ -41,9 +53,7 @@ public final class AnnotationStage {
                 int node, int lane, Iterator<ArrowBatch> work, List<Iterable<WeightShard>> weights) {
             List<ScoredGroup> scored = Batches.rows(work, ScoredGroupCodec::decode);
             List<Group> groups = scored.stream().map(ScoredGroup::group).toList();
-            List<Group> noted = groups.isEmpty()
-                    ? groups
-                    : gather.use(node, weights.get(0), open -> notes.of(open.policy(), groups));
+            List<Group> noted = groups.isEmpty() ? groups : use(node, weights, open -> notes.of(open.policy(), groups));
             List<ScoredGroup> annotated = IntStream.range(0, scored.size())
                     .mapToObj(i -> new ScoredGroup(
                             noted.get(i),
@@ -51,6 +61,10 @@ public final class AnnotationStage {
                             scored.get(i).rewards()))
                     .toList();
             return List.of(ScoredGroupCodec.encode(annotated)).iterator();
+        }
+
+        private List<Group> use(int node, List<Iterable<WeightShard>> weights, Function<OpenPolicy, List<Group>> work) {
+            return weights.isEmpty() ? gather.useBase(node, work) : gather.use(node, weights.get(0), work);
         }
     }
 }

@@ -1,7 +1,6 @@
 package org.waggle.driver.stage;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.data.Group;
 import org.waggle.common.failure.RunException;
@@ -13,7 +12,6 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.gradient.InitialLogProbs;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.policy.PolicyKey;
 import org.waggle.executor.policy.TokenizerCache;
@@ -35,8 +33,8 @@ record InitialModels(Broadcast<Message<List<Model>>> models, String run, EngineR
      */
     static InitialModels of(RunContext context, List<Model> models) {
         for (int node = 0; node < models.size(); node++) {
-            if (!vocabulary(models.get(node).spec())
-                    .equals(vocabulary(context.specs().get(node)))) {
+            if (!TokenizerCache.haveSameVocabulary(
+                    models.get(node).spec(), context.specs().get(node))) {
                 throw RunException.input(
                         "Cannot compare the model with the recipe's initial model: their vocabularies differ (set the"
                                 + " recipe's model to the one that it was trained from)");
@@ -45,12 +43,6 @@ record InitialModels(Broadcast<Message<List<Model>>> models, String run, EngineR
         }
         return new InitialModels(
                 context.spark().broadcast(new Message<>(List.copyOf(models))), context.run(), context.engine());
-    }
-
-    private static String vocabulary(ModelSpec model) {
-        return TokenizerCache.prompts(model)
-                .tokenizer()
-                .decode(IntStream.range(0, model.shape().vocabulary()).toArray());
     }
 
     @Override

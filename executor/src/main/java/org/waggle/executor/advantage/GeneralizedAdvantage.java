@@ -1,5 +1,6 @@
 package org.waggle.executor.advantage;
 
+import java.util.Arrays;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -7,9 +8,11 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.gradient.ReferenceLogRatios;
 
 /**
  * What came of each token against what the critic V expected. Only the T trained tokens are time steps, so the
@@ -23,6 +26,11 @@ import org.waggle.common.spi.StepContext;
  *
  * The critic learns A_t + V_t. Over the batch, advantages are then brought to mean 0 and deviation 1.
  *
+ * <p>With a KL coefficient β, each r_t also has the term -β (log π - log π_ref) of its token, as in InstructGPT
+ * (arXiv:2203.02155, equation 2) and TÜLU 3 (arXiv:2411.15124). With an initial critic, V is a frozen reward model's
+ * score of the text before the token plus the value head's output. It therefore starts as a separate value model would
+ * that is initialized from the reward model, and the head learns the correction.
+ *
  * <p>Papers: generalised advantage estimation (arXiv:1506.02438, equation 16); PPO (arXiv:1707.06347, equation 11). A
  * completion that was cut off counts as ended, as in other trainers of language models.
  */
@@ -35,14 +43,35 @@ public record GeneralizedAdvantage(
         double lambda,
 
         @Default("true") @Doc("Whether to normalize advantages to mean 0 and standard deviation 1 over the batch.")
-        boolean whitened)
+        boolean whitened,
+
+        @Later @Default("0") @Doc("Coefficient of the KL penalty in each token's reward, >= 0.")
+        double klCoefficient,
+
+        @Later
+        @Default("\"\"")
+        @Doc("Reward channel of type model whose scores of partial completions initialize the critic; empty for"
+                + " none. Its model must share the policy's tokenizer.")
+        String initialCritic)
         implements AdvantageEstimator {
     private static final double EPSILON = 1e-8;
 
-    /** Checks both factors. */
+    /** Checks every range. */
     public GeneralizedAdvantage {
         Check.that(gamma > 0 && gamma <= 1, "gamma", gamma, "must be in (0, 1]");
         Check.that(lambda >= 0 && lambda <= 1, "lambda", lambda, "must be in [0, 1]");
+        Check.that(
+                klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
+    }
+
+    /** GAE without a KL penalty or an initial critic. */
+    public GeneralizedAdvantage(double gamma, double lambda, boolean whitened) {
+        this(gamma, lambda, whitened, 0, "");
+    }
+
+    @Override
+    public boolean usesReference() {
+        return klCoefficient > 0;
     }
 
     @Override
@@ -65,7 +94,7 @@ public record GeneralizedAdvantage(
         return advantages;
     }
 
-    private static double[] tokenRewards(Completion completion, double total) {
+    private double[] tokenRewards(Completion completion, double total) {
         double[] rewards = new double[completion.length()];
         double[] byTurn = completion.turnRewards();
         int[] ends = completion.trace().turnEnds();
@@ -74,6 +103,10 @@ public record GeneralizedAdvantage(
             boolean isLast = turn + 1 == ends.length;
             rewards[ends[turn]] = isLast ? rest : (turn < byTurn.length ? byTurn[turn] : 0);
             rest -= rewards[ends[turn]];
+        }
+        if (usesReference()) {
+            float[] logRatios = ReferenceLogRatios.of(completion);
+            Arrays.setAll(rewards, token -> rewards[token] - klCoefficient * logRatios[token]);
         }
         return rewards;
     }

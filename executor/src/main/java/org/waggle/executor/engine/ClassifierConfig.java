@@ -26,6 +26,7 @@ public final class ClassifierConfig {
     private static final String PADDING = "pad_token_id";
     private static final String LABELS = "id2label";
     private static final String PROBLEM = "problem_type";
+    private static final String REGRESSION = "regression";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ObjectNode root;
@@ -141,7 +142,7 @@ public final class ClassifierConfig {
     /** Whether several labels would exclude each other, so that their probabilities are a softmax. */
     public boolean hasExclusiveLabels() {
         return !isTrainedHere()
-                && !Set.of("multi_label_classification", "regression")
+                && !Set.of("multi_label_classification", REGRESSION)
                         .contains(root.path(PROBLEM).asText());
     }
 
@@ -170,6 +171,23 @@ public final class ClassifierConfig {
             ids.put("LABEL_" + label, label);
         }
         return new ClassifierConfig(changed);
+    }
+
+    /** Returns it for a head that regresses on ratings, with the attributes as its labels. */
+    public ClassifierConfig withAttributes(List<String> attributes) {
+        ObjectNode changed = root.deepCopy().put(PROBLEM, REGRESSION);
+        ObjectNode names = changed.putObject(LABELS);
+        ObjectNode ids = changed.putObject("label2id");
+        for (int label = 0; label < attributes.size(); label++) {
+            names.put(String.valueOf(label), attributes.get(label));
+            ids.put(attributes.get(label), label);
+        }
+        return new ClassifierConfig(changed);
+    }
+
+    /** Whether its outputs estimate the same reward, so that their mean is a score. */
+    public boolean isEnsemble() {
+        return isTrainedHere() && !root.path(PROBLEM).asText().equals(REGRESSION);
     }
 
     /** Returns it without Waggle's keys, for a head that another library trained. */

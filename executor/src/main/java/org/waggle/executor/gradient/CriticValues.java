@@ -30,6 +30,14 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 .toArray(float[][]::new);
     }
 
+    /** Returns the value head's part of them, [completions][tokens]. */
+    public static float[][] ofHead(ScoredGroup group) {
+        return group.group().completions().stream()
+                .map(completion ->
+                        InitialValues.subtractedFrom(completion.trace().values(), completion))
+                .toArray(float[][]::new);
+    }
+
     /** Returns value minus return for each token, [completions][tokens]. */
     public static float[][] errors(ScoredGroup group, float[][] returns) {
         float[][] errors = of(group);

@@ -54,7 +54,7 @@ public record GradientWorker(
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, gradient.policy()::cost).cut(items)) {
             MicroBatch batch = new MicroBatch(micro, objective.component().values());
             TokenBatch tokens = batch.tokens();
-            TokenScores compared = reference == null
+            TokenScores compared = reference == null || !objective.component().usesReference()
                     ? null
                     : reference.score(tokens.with(batch.source(microBatchTokens, NO_MEANS)), temperature);
             TokenBatch.Source source = batch.source(microBatchTokens, compared == null ? NO_MEANS : compared.means());

@@ -160,6 +160,6 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         float[][] returns =
                 estimator.ask("group " + group.group().id(), it -> checked(estimator, own.group(), it.returns(own)));
         Completion completion = own.group().completions().get(0);
-        return new ValueTargets(Arrays.copyOf(completion.trace().values(), completion.length()), returns[0]);
+        return new ValueTargets(CriticValues.ofHead(own)[0], InitialValues.subtractedFrom(returns[0], completion));
     }
 }

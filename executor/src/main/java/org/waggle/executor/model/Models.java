@@ -82,7 +82,7 @@ public final class Models {
         }
         Model opened = open(name, model, recipe, storage);
         requireRoom(recipe, opened.spec().shape().maxPositions());
-        return opened;
+        return RewardModels.withAttributes(opened, trains(name, recipe).toList());
     }
 
     private static void requireRoom(Recipe recipe, int positions) {

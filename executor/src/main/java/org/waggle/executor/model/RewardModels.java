@@ -1,12 +1,14 @@
 package org.waggle.executor.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
@@ -48,6 +50,27 @@ public final class RewardModels {
                     model.spec().name(), recipe.truncate() ? "truncate" : "input", recipe.path());
         }
         return model;
+    }
+
+    /**
+     * Names a model's labels by the attributes that its objectives regress on, if any.
+     *
+     * @throws RunException if the objectives disagree on them
+     */
+    static Model withAttributes(Model model, List<Objective> objectives) {
+        List<List<String>> attributes =
+                objectives.stream().map(Objective::attributes).distinct().toList();
+        if (attributes.size() > 1) {
+            throw RunException.input(
+                    "Invalid phases: they train model %s on the attributes %s (must be the same in all of them)",
+                    model.spec().name(), attributes);
+        }
+        return attributes.stream()
+                .filter(names -> !names.isEmpty())
+                .findFirst()
+                .map(names ->
+                        model.with(ClassifierConfig.of(model.spec().files()).withAttributes(names)))
+                .orElse(model);
     }
 
     /** Returns a classifier configured for training. A head that was trained at the end of the turn stays there. */

@@ -1,5 +1,6 @@
 package org.waggle.executor.objective;
 
+import java.util.List;
 import org.waggle.common.spi.Objective;
 
 /** An objective that adds a term to another, and needs of the model and the batch whatever that one needs. */
@@ -10,6 +11,11 @@ interface ObjectiveWrapper extends Objective {
     @Override
     default int values() {
         return objective().values();
+    }
+
+    @Override
+    default List<String> attributes() {
+        return objective().attributes();
     }
 
     @Override

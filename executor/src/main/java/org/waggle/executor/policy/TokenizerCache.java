@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
@@ -67,6 +68,17 @@ public final class TokenizerCache {
     public static Prompts prompts(Map<String, String> files, PromptRecipe recipe) {
         Opened opened = OPEN.computeIfAbsent(files, TokenizerCache::open);
         return new Prompts(opened.tokenizer(), opened.template(), recipe);
+    }
+
+    /** Returns whether two models have as many tokens, and decode each id to the same text. */
+    public static boolean haveSameVocabulary(ModelSpec one, ModelSpec other) {
+        return vocabulary(one).equals(vocabulary(other));
+    }
+
+    private static String vocabulary(ModelSpec model) {
+        return prompts(model)
+                .tokenizer()
+                .decode(IntStream.range(0, model.shape().vocabulary()).toArray());
     }
 
     /** Number of models whose tokenizers are kept. */

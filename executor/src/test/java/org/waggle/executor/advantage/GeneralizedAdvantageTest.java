@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.AdvantageEstimator;
@@ -32,6 +33,20 @@ class GeneralizedAdvantageTest {
     void withoutLookingAheadAndAtTheEndItIsTheNextValueOrTheReward() {
         assertThat(new GeneralizedAdvantage(0.5, 0, false).returns(group())).isDeepEqualTo(new float[][] {{0.125f, 1}});
         assertThat(new GeneralizedAdvantage(1, 1, false).returns(group())).isDeepEqualTo(new float[][] {{1, 1}});
+    }
+
+    @Test
+    void eachTokenPaysItsOwnKlPenalty() {
+        ScoredGroup plain = group();
+        Completion drifted = plain.group()
+                .completions()
+                .get(0)
+                .attaching(Completion.REFERENCE_LOG_RATIOS, Attachment.of(new float[] {2, -1}));
+        ScoredGroup group = new ScoredGroup(plain.group().with(List.of(drifted)), plain.channels(), plain.rewards());
+
+        // The token rewards are -0.25 × 2 and 1 + 0.25 × 1.
+        assertThat(new GeneralizedAdvantage(1, 1, false, 0.25, "").returns(group))
+                .isDeepEqualTo(new float[][] {{0.75f, 1.25f}});
     }
 
     @Test

@@ -42,6 +42,7 @@ import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.MeanScore;
 import org.waggle.executor.evaluator.PassAtK;
+import org.waggle.executor.evaluator.RewardAccuracy;
 import org.waggle.executor.objective.ActorCritic;
 import org.waggle.executor.objective.AdaptiveEntropyBonus;
 import org.waggle.executor.objective.Aggregation;
@@ -65,8 +66,10 @@ import org.waggle.executor.objective.Selm;
 import org.waggle.executor.objective.Simpo;
 import org.waggle.executor.objective.Slic;
 import org.waggle.executor.objective.SoftClippedRatio;
+import org.waggle.executor.objective.SquaredError;
 import org.waggle.executor.objective.TwoSidedClip;
 import org.waggle.executor.reward.Column;
+import org.waggle.executor.reward.Ensemble;
 import org.waggle.executor.reward.ExactMatch;
 import org.waggle.executor.reward.Finished;
 import org.waggle.executor.reward.FormatTags;
@@ -77,6 +80,7 @@ import org.waggle.executor.reward.Numeric;
 import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
+import org.waggle.executor.reward.SingleAnswer;
 import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
@@ -167,6 +171,7 @@ final class ExampleComponents {
             new Numeric(0.01, false, Numeric.Reading.WHOLE),
             new Numeric(0, true, Numeric.Reading.LAST),
             new FormatTags(List.of("think", "answer")),
+            new SingleAnswer(),
             new JsonSchemaMatch("{\"type\": \"integer\"}"),
             new HttpReward("http://localhost/score", Map.of("Authorization", "Bearer ${JUDGE}"), 10, 2),
             new Inverted(new ExactMatch()),
@@ -176,6 +181,7 @@ final class ExampleComponents {
             new Length(2, 3, 4),
             new Finished(),
             new EnvironmentReward(""),
+            new Ensemble(List.of(new ExactMatch(), new Inverted(new ExactMatch())), Ensemble.Aggregate.SAMPLE),
             new OfReference(new ExactMatch(), "answer"),
             new MathAnswer(),
             new PythonReward("rewards.py", "score", "python3", 5),
@@ -235,6 +241,7 @@ final class ExampleComponents {
             new BradleyTerry(),
             new BradleyTerry(3),
             new BinaryCrossEntropy(),
+            new SquaredError(List.of("helpfulness", "correctness", "verbosity"), 4),
             new ActorCritic(
                     new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0),
                     0.1,
@@ -244,6 +251,7 @@ final class ExampleComponents {
                     1e-3),
             new Dpo(0.05),
             new Dpo(5, true),
+            new Dpo(0.5, false, 2),
             new Ipo(0.1),
             new Hinge(0.01),
             new Slic(0.01),
@@ -260,6 +268,7 @@ final class ExampleComponents {
             new Greedy(4, Examples.CHANNEL, 1, 8, List.of()),
             new BestOfMajority(
                     4, 4, List.of(1, 2), 0.5, Examples.CHANNEL, Examples.CHANNEL, 1, "[0-9]+", Examples.SAMPLING),
+            new RewardAccuracy(4, 4, Examples.CHANNEL, Examples.CHANNEL, Examples.SAMPLING),
             new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING),
             new Drift(new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING)),
             new ContaminationAudit(4, 0.6, Examples.CHANNEL, 1, 8, List.of()),

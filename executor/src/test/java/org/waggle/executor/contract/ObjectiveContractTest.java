@@ -5,27 +5,39 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingItem;
+import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.ValueTargets;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.ClippedWeight;
+import org.waggle.executor.objective.SquaredError;
 
 class ObjectiveContractTest {
     private static final int TOKENS = 60;
     private static final float STEP = 0x1p-13f;
     private static final BatchTotals TOTALS = new BatchTotals(7, 9, 2 * TOKENS + 50, 100);
+    private static final TrainingSequence RATED = new TrainingSequence(
+            new int[1],
+            new int[TOKENS],
+            new float[TOKENS],
+            new float[TOKENS],
+            new boolean[TOKENS],
+            ValueTargets.NONE,
+            Map.of(SquaredError.RATINGS, Attachment.of(new float[] {3, Float.NaN, 1})));
     private static final TrainingItem ITEM =
-            new TrainingItem(new GroupId(1, 0, 0), new int[] {0, 1, 1}, List.of(), 0.75, 1);
+            new TrainingItem(new GroupId(1, 0, 0), new int[] {0, 1, 1}, List.of(RATED, RATED, RATED), 0.75, 1);
 
     static Stream<Objective> objectives() {
         return ExampleComponents.of(Objective.class);

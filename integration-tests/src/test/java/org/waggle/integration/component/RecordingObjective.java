@@ -36,6 +36,11 @@ public record RecordingObjective(
     }
 
     @Override
+    public List<String> attributes() {
+        return objective.attributes();
+    }
+
+    @Override
     public boolean trainsWriter() {
         return objective.trainsWriter();
     }

@@ -1,0 +1,58 @@
+package org.waggle.driver.phase;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.waggle.common.data.Group;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.stage.RolloutStage;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.gradient.InitialValues;
+import org.waggle.executor.reward.judge.ModelReward;
+import org.waggle.executor.reward.judge.PrefixScores;
+
+/**
+ * Adds a reward model's scores to the values of sampled completions.
+ *
+ * @param scores the reward model of each node, [nodes]
+ */
+record InitialCritic(List<PrefixScores> scores) implements RolloutStage.Notes {
+
+    /**
+     * Returns that of a phase, if it has one.
+     *
+     * @throws RunException if the reward model cannot read the policy's tokens
+     */
+    static Optional<InitialCritic> of(Reinforcement phase, RunContext context) {
+        String channel = phase.advantage().initialCritic();
+        if (channel.isEmpty()) {
+            return Optional.empty();
+        }
+        Storage storage = new Storage(context.spark().hadoopConfiguration());
+        return Optional.of(new InitialCritic(context.each(node -> {
+            Reward reward = context.nodeRecipes().get(node).rewards().get(channel);
+            PrefixScores scores = new PrefixScores((ModelReward) Objects.requireNonNull(reward, channel));
+            scores.requireReads(context.specs().get(node), storage);
+            return scores;
+        })));
+    }
+
+    /** Returns why a phase cannot take its initial critic from these rewards, if so. */
+    static List<String> contradictions(Reinforcement phase, Map<String, Reward> rewards) {
+        String channel = phase.advantage().initialCritic();
+        return channel.isEmpty() || rewards.get(channel) instanceof ModelReward
+                ? List.of()
+                : List.of(
+                        "Invalid phases.%s.advantage.initial-critic: %s (must name a reward of type model; the rewards are %s)"
+                                .formatted(phase.name(), channel, rewards.keySet()));
+    }
+
+    @Override
+    public List<Group> of(Policy policy, List<Group> groups) {
+        return InitialValues.addedTo(groups, scores.get(groups.get(0).id().node())::of);
+    }
+}

@@ -1,0 +1,44 @@
+package org.waggle.executor.gradient;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.TrainingSequence;
+
+/** The frozen part of a critic: values that are added to those of the value head, which learns only the rest. */
+public final class InitialValues {
+    private static final String ATTACHMENT = "initial_values";
+
+    private InitialValues() {}
+
+    /**
+     * Adds initial values to the critic's values of all completions.
+     *
+     * @param groups with the value head's outputs in their traces
+     * @param values computes them before each token and after the last, [sequences][tokens + 1]
+     */
+    public static List<Group> addedTo(List<Group> groups, Function<List<TrainingSequence>, float[][]> values) {
+        float[][] initial = values.apply(DrawnSequences.of(groups));
+        return DrawnSequences.noted(groups, (index, completion) -> {
+            float[] sum = completion.trace().values().clone();
+            for (int token = 0; token < sum.length; token++) {
+                sum[token] += initial[index][token];
+            }
+            return completion.with(completion.trace().with(sum)).attaching(ATTACHMENT, Attachment.of(initial[index]));
+        });
+    }
+
+    /** Returns the value head's part of a completion's values or returns, [tokens]. */
+    static float[] subtractedFrom(float[] values, Completion completion) {
+        float[] rest = Arrays.copyOf(values, completion.length());
+        Attachment attached = completion.attachments().get(ATTACHMENT);
+        float[] initial = attached == null ? new float[0] : attached.floats();
+        for (int token = 0; token < Math.min(rest.length, initial.length); token++) {
+            rest[token] -= initial[token];
+        }
+        return rest;
+    }
+}

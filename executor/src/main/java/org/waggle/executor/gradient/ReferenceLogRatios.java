@@ -1,0 +1,53 @@
+package org.waggle.executor.gradient;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.Serializable;
+import java.util.List;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.TokenTrace;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TokenScores;
+
+/**
+ * Computes how much more likely the sampling policy found each token than the reference policy does.
+ *
+ * @param microBatchTokens largest number of computed tokens of a pass
+ */
+public record ReferenceLogRatios(int microBatchTokens) implements Serializable {
+
+    /**
+     * Attaches {@link Completion#REFERENCE_LOG_RATIOS} to every completion; they are 0 for untrained tokens.
+     *
+     * @param groups at least one, all sampled with the same settings
+     */
+    public List<Group> noted(Policy reference, List<Group> groups) {
+        double temperature = groups.get(0).settings().scoringTemperature();
+        TokenScores[] scores =
+                new TrainerScores(microBatchTokens).score(reference, DrawnSequences.of(groups), temperature);
+        return DrawnSequences.noted(groups, (index, completion) -> {
+            TokenTrace trace = completion.trace();
+            float[] ratios = new float[trace.length()];
+            for (int token = 0; token < ratios.length; token++) {
+                ratios[token] = trace.trained()[token]
+                        ? trace.logpPolicy()[token] - scores[index].logp()[token]
+                        : 0;
+            }
+            return completion.attaching(Completion.REFERENCE_LOG_RATIOS, Attachment.of(ratios));
+        });
+    }
+
+    /** Returns the log-ratios of a completion that has them, [tokens]. */
+    public static float[] of(Completion completion) {
+        return requireNonNull(completion.attachments().get(Completion.REFERENCE_LOG_RATIOS), "reference log-ratios")
+                .floats();
+    }
+
+    /** Returns the log-ratios of a group that has them, [completions][tokens]. */
+    public static float[][] of(ScoredGroup group) {
+        return group.group().completions().stream().map(ReferenceLogRatios::of).toArray(float[][]::new);
+    }
+}
