@@ -9,7 +9,9 @@ import org.waggle.testbeds.grounding.ScreenBoxes;
 import org.waggle.testbeds.instruction.InstructionFollowing;
 import org.waggle.testbeds.instruction.Instructions;
 import org.waggle.testbeds.letter.GoldLetters;
+import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterPreferences;
+import org.waggle.testbeds.letter.LetterValues;
 import org.waggle.testbeds.sums.RunningSums;
 import org.waggle.testbeds.tool.ToolCalls;
 import org.waggle.testbeds.tool.ToolRequests;
@@ -25,7 +27,9 @@ public final class TestbedsPlugin implements Plugin {
                 .add(Task.class, "instructions", Instructions.class)
                 .add(Reward.class, "instruction-following", InstructionFollowing.class)
                 .add(Task.class, "letter-preferences", LetterPreferences.class)
+                .add(Task.class, "letter-values", LetterValues.class)
                 .add(Reward.class, "gold-letters", GoldLetters.class)
+                .add(Reward.class, "gold-values", GoldValues.class)
                 .add(Task.class, "running-sums", RunningSums.class)
                 .add(Task.class, "tool-calls", ToolRequests.class)
                 .add(Reward.class, "tool-calls", ToolCalls.class);

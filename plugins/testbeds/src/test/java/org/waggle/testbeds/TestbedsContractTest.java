@@ -17,7 +17,9 @@ import org.waggle.testbeds.grounding.ScreenBoxes;
 import org.waggle.testbeds.instruction.InstructionFollowing;
 import org.waggle.testbeds.instruction.Instructions;
 import org.waggle.testbeds.letter.GoldLetters;
+import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterPreferences;
+import org.waggle.testbeds.letter.LetterValues;
 import org.waggle.testbeds.sums.RunningSums;
 import org.waggle.testbeds.tool.ToolCalls;
 import org.waggle.testbeds.tool.ToolRequests;
@@ -33,6 +35,8 @@ class TestbedsContractTest {
             new Instructions(1, "abc", 20, "{letters}: {constraints}", 0, 400, 0.5),
             new InstructionFollowing(true),
             new InstructionFollowing(false),
+            new LetterValues(0.1, 0.25, 90, 0.2),
+            new GoldValues(),
             new LetterPreferences(3, "{letters}=", 0.1, 90, 0.2),
             new LetterPreferences(2, "{letters}: ", 0, 400, 0.5),
             new GoldLetters(),

@@ -129,8 +129,6 @@ public record LetterPreferences(
         String first = reply(problem, seed.at("first"));
         String second = reply(problem, seed.at("second"));
         double margin = GoldLetters.score(problem, first) - GoldLetters.score(problem, second);
-        boolean isFirstBetter = seed.at("label").uniform() < 1 / (1 + Math.exp(-margin));
-        boolean isTurned = seed.at("noise").uniform() < labelNoise;
-        return isFirstBetter == isTurned ? new Preference(second, first) : new Preference(first, second);
+        return Annotator.label(first, second, margin, labelNoise, seed);
     }
 }
