@@ -15,7 +15,7 @@ import org.waggle.common.data.ValueTargets;
  * on each of its rows; a prompt that equals the one before it is left out, since items of one group follow each other.
  */
 public final class TrainingItemCodec {
-    private static final BatchSchema SCHEMA = new BatchSchema("training items", 3);
+    private static final BatchSchema SCHEMA = new BatchSchema("training items", 4);
     private static final int[] SAME_PROMPT = {};
     private static final TrainingSequence NO_SEQUENCE =
             new TrainingSequence(SAME_PROMPT, new int[0], new float[0], new float[0], new boolean[0]);
@@ -33,6 +33,7 @@ public final class TrainingItemCodec {
                     .ints("sequences", row -> row.item().sequences().size())
                     .doubles("weight", row -> row.item().weight())
                     .doubles("label", row -> row.item().label())
+                    .doubles("margin", row -> row.item().margin())
                     .ints("sample", Row::sample)
                     .intLists("prompt_tokens", Row::prompt)
                     .intLists("tokens", row -> row.sequence().tokens())
@@ -80,6 +81,7 @@ public final class TrainingItemCodec {
         int[] sizes = reader.ints("sequences");
         double[] weights = reader.doubles("weight");
         double[] labels = reader.doubles("label");
+        double[] margins = reader.doubles("margin");
         int[] samples = reader.ints("sample");
         List<TrainingSequence> sequences = sequences(reader);
         List<TrainingItem> items = new ArrayList<>();
@@ -90,7 +92,8 @@ public final class TrainingItemCodec {
                     Arrays.copyOfRange(samples, row, end),
                     sequences.subList(row, end),
                     weights[row],
-                    labels[row]));
+                    labels[row],
+                    margins[row]));
         }
         return items;
     }

@@ -10,13 +10,19 @@ import java.util.List;
  * @param sequences [sequences]
  * @param weight multiplies the item's loss
  * @param label soft label, 1 where an objective wants none
+ * @param margin by how much the first sequence of a pair should outscore the second; 0 if the data has no margin
  */
 public record TrainingItem(
-        GroupId group, int[] samples, List<TrainingSequence> sequences, double weight, double label) {
+        GroupId group, int[] samples, List<TrainingSequence> sequences, double weight, double label, double margin) {
 
     /** Copies the list. */
     public TrainingItem {
         sequences = List.copyOf(sequences);
+    }
+
+    /** An item without a margin. */
+    public TrainingItem(GroupId group, int[] samples, List<TrainingSequence> sequences, double weight, double label) {
+        this(group, samples, sequences, weight, label, 0);
     }
 
     /** Prompt and completion tokens of all sequences: what the item costs. */

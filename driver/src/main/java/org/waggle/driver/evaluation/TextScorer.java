@@ -107,10 +107,19 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
     }
 
     private ScoredGroup judged(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
+        return rewards.score(group(ordinal, problem, texts, extra));
+    }
+
+    /**
+     * Returns texts as a group that {@link #rewards} can score.
+     *
+     * @param extra values of each completion
+     */
+    public Group group(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
         List<Completion> completions = IntStream.range(0, texts.size())
                 .mapToObj(sample -> completion(sample, texts.get(sample), extra))
                 .toList();
-        return rewards.score(new Group(new GroupId(1, 0, ordinal), problem, new int[0], 0, UNKNOWN, completions));
+        return new Group(new GroupId(1, 0, ordinal), problem, new int[0], 0, UNKNOWN, completions);
     }
 
     private static String typedRow(JsonLine line, Set<String> others) {

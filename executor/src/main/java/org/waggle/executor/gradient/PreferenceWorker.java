@@ -34,7 +34,7 @@ public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPosition
         Preference preference = compared.preference();
         List<TrainingSequence> pair = new Replies(prompts).pair(problem, preference);
         pair.forEach(sequence -> check(sequence, problem));
-        return new TrainingItem(id, new int[] {0, 1}, pair, 1, preference.probability());
+        return new TrainingItem(id, new int[] {0, 1}, pair, 1, preference.probability(), preference.margin());
     }
 
     private record Compared(Problem problem, Preference preference) {}

@@ -15,20 +15,23 @@ import org.waggle.common.spi.TokenArrays;
 
 /**
  * The loss of a reward model: what it says of the preferred text should be higher than what it says of the other, by
- * the choice model of Bradley and Terry. With the value v behind the last token and the probability p that the pair is
- * labelled right:
+ * the choice model of Bradley and Terry. With the value v behind the last token, the probability p that the pair is
+ * labelled right and its margin m:
  *
- * <pre>loss = -p log σ(v of the preferred - v of the other) - (1 - p) log σ(v of the other - v of the preferred)</pre>
+ * <pre>
+ * h    = v of the preferred - v of the other - m
+ * loss = -p log σ(h) - (1 - p) log σ(-h)
+ * </pre>
  *
  * <p>Several heads have the mean of their losses, each on pairs that it draws for itself: where they disagree, the data
  * don't say. Papers: InstructGPT (arXiv:2203.02155, equation 1); heads with data of their own are bootstrapped DQN's
- * (arXiv:1602.04621).
+ * (arXiv:1602.04621); the margin is the adaptive one of Secrets of RLHF II (arXiv:2401.06080).
  */
 @Doc("The Bradley-Terry reward modeling loss: -log sigmoid(chosen score - rejected score).")
 public record BradleyTerry(
         @Default("1")
-        @Doc("Ensemble size. Each head trains on a bootstrap sample of the pairs; their disagreement estimates"
-                + " uncertainty.")
+        @Doc("Number of score heads, each trained on a bootstrap sample of the pairs. They share all other weights;"
+                + " to estimate uncertainty, use separate models in an ensemble reward.")
         int heads)
         implements Objective {
     private static final int MOST = 64;
@@ -61,7 +64,7 @@ public record BradleyTerry(
         Derivatives ofRejected = zeros(rejected.length());
         double loss = 0;
         for (int head = 0; head < heads; head++) {
-            double margin = end(chosen, head) - end(rejected, head);
+            double margin = end(chosen, head) - end(rejected, head) - item.margin();
             double weight =
                     item.weight() / totals.items() * (heads == 1 ? 1 : (double) Bootstrap.times(item, head) / heads);
             loss += weight * Logistic.loss(margin, item.label());

@@ -2,6 +2,7 @@ package org.waggle.executor.objective;
 
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 
 /**
@@ -9,11 +10,11 @@ import org.waggle.common.recipe.Later;
  *
  * <pre>
  * h    = beta × ((logp - ref logp of the preferred) - (logp - ref logp of the other))
- * loss = -p log σ(h) - (1 - p) log σ(-h)
+ * loss = -p log σ(h) - (1 - p) log σ(-h) - nll-coefficient × mean logp of the preferred tokens
  * </pre>
  *
  * <p>Paper: DPO (arXiv:2305.18290, equation 7); its conservative form for labels below 1 is from the authors' note on
- * label noise.
+ * label noise. The last term is that of UPO (arXiv:2409.11212), which prints it with the opposite sign.
  */
 @Doc("The DPO loss: a logistic loss on the margin between the chosen and rejected policy-to-reference" + " log-ratios.")
 public record Dpo(
@@ -24,11 +25,26 @@ public record Dpo(
         @Later
         @Default("false")
         @Doc("Whether to average log-ratios over tokens instead of summing them, which reduces length bias.")
-        boolean lengthNormalized)
+        boolean lengthNormalized,
+
+        @Later
+        @Default("0")
+        @Doc("Weight of the chosen completion's mean negative log-likelihood, >= 0. Keeps its likelihood from falling.")
+        double nllCoefficient)
         implements PairObjective {
-    /** Checks beta. */
+    /** Validates the ranges. */
     public Dpo {
         PairObjective.checkBeta(beta);
+        Check.that(
+                nllCoefficient >= 0 && Double.isFinite(nllCoefficient),
+                "nll-coefficient",
+                nllCoefficient,
+                "must be >= 0");
+    }
+
+    /** Has no likelihood term. */
+    public Dpo(double beta, boolean lengthNormalized) {
+        this(beta, lengthNormalized, 0);
     }
 
     /** The paper's, whose gain is that of the whole reply. */
@@ -51,8 +67,8 @@ public record Dpo(
         double margin = reward(chosen) - reward(rejected);
         double slope = beta * Logistic.slope(margin, label);
         return new PairLoss(
-                Logistic.loss(margin, label),
-                slope / (lengthNormalized ? chosen.tokens() : 1),
+                Logistic.loss(margin, label) - nllCoefficient * chosen.meanLogp(),
+                slope / (lengthNormalized ? chosen.tokens() : 1) - nllCoefficient / chosen.tokens(),
                 -slope / (lengthNormalized ? rejected.tokens() : 1));
     }
 }

@@ -76,7 +76,7 @@ public record PolicyFiltration(
     }
 
     /** What the probability of each completion is in proportion to, [completions]. */
-    double[] weights(double[] rewards) {
+    public double[] weights(double[] rewards) {
         if (Arrays.stream(rewards).distinct().count() == 1) {
             return Arrays.stream(rewards).map(reward -> 1).toArray();
         }

@@ -53,6 +53,17 @@ public final class Labels {
         return labels;
     }
 
+    /**
+     * Parses the margin of a pair.
+     *
+     * @throws org.waggle.common.failure.InvalidValueException unless it is a finite number >= 0
+     */
+    public static double margin(String text) {
+        double margin = number(text.strip());
+        Check.that(margin >= 0 && Double.isFinite(margin), "margin", text, "must be a number >= 0");
+        return margin;
+    }
+
     private static JsonNode list(String said, String text) {
         try {
             return JSON.readTree(said);

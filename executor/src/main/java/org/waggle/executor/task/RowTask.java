@@ -52,6 +52,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with how likely the better of two replies is the better one, in [0, 1]; certain without. */
     String PROBABILITY = "chosen_probability";
 
+    /** Column with the score difference that a reward model should exceed on a pair, >= 0; 0 without. */
+    String MARGIN = "chosen_margin";
+
     /** Column with the system message. */
     String SYSTEM = "system";
 
@@ -75,8 +78,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
 
     /** Documentation of {@link #columns}. */
     String COLUMNS = "Maps roles to columns. Roles: prompt (text) or messages (a conversation), system, tools, answer"
-            + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected and"
-            + " chosen_probability (a soft label). prompt_context, prompt_input, prompt_choices, prompt_history,"
+            + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected,"
+            + " chosen_probability (a soft label) and chosen_margin (for the Bradley-Terry loss)."
+            + " prompt_context, prompt_input, prompt_choices, prompt_history,"
             + " chat and chat_template_kwargs extend the prompt (see docs/data.md); other names are passed to the"
             + " rewards. Nested fields use dots, as in reward_model.ground_truth. Pairs with an implicit prompt"
             + " need no prompt column.";
@@ -262,7 +266,11 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     @Override
     default Preference preference(Problem problem, Seed seed) {
         String probability = problem.extra().getOrDefault(PROBABILITY, "1");
-        return new Preference(text(problem, CHOSEN), text(problem, REJECTED), Labels.parse(probability)[0]);
+        return new Preference(
+                text(problem, CHOSEN),
+                text(problem, REJECTED),
+                Labels.parse(probability)[0],
+                Labels.margin(problem.extra().getOrDefault(MARGIN, "0")));
     }
 
     private static String text(Problem problem, String column) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.waggle.common.data.Problem;
-import org.waggle.common.spi.Environment;
 import org.waggle.driver.dataset.format.Messages;
 import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.RowTask;
@@ -17,13 +16,13 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 public record ReservedValues(RowTask settings, Needs needs) {
     private static final List<String> OWN_ARGUMENTS = List.of(RowTask.MESSAGES, RowTask.CHOSEN, RowTask.REJECTED);
 
-    /** Returns a problem with all columns of its row, as an environment receives them in training. */
-    public static Problem withColumns(
-            Environment environment, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
-        return new ReservedValues(settings, Needs.NONE.with(environment)).added(row, typed, problem, true);
+    /** Returns a problem with all columns of its row, as an environment or a reward receives them in training. */
+    public static Problem withColumns(Needs needs, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
+        return new ReservedValues(settings, needs).added(row, typed, problem, true);
     }
 
-    Problem added(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) {
+    /** Returns the problem of a row with its reserved values. */
+    public Problem added(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) {
         Map<String, String> extra = new TreeMap<>(problem.extra());
         if (needs.reply() && RowTask.isPlainText(settings.columns())) {
             extra.put(RowTask.COMPLETION, "");

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.schema.BadRow;
@@ -47,10 +48,13 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
             checkAnswer(row, problem);
         }
         if (!heldOut && needs.label()) {
-            checkLabel(row, problem, RowTask.LABEL);
+            checkLabel(row, problem, RowTask.LABEL, Labels::parse);
         }
         if (settings.hasPreferences() && problem.extra().containsKey(RowTask.PROBABILITY)) {
-            checkLabel(row, problem, RowTask.PROBABILITY);
+            checkLabel(row, problem, RowTask.PROBABILITY, Labels::parse);
+        }
+        if (settings.hasPreferences() && problem.extra().containsKey(RowTask.MARGIN)) {
+            checkLabel(row, problem, RowTask.MARGIN, Labels::margin);
         }
         Consumers consumers = needs.consumers();
         checkRewards(row, problem, (heldOut ? consumers.heldOut() : consumers.train()).rewards());
@@ -60,13 +64,13 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
         return absent;
     }
 
-    private void checkLabel(JsonNode row, Problem problem, String role) throws BadRow {
+    private void checkLabel(JsonNode row, Problem problem, String role, Consumer<String> parser) throws BadRow {
         String label = problem.extra().get(role);
         if (label == null) {
             throw new BadRow("%s", lack(row, role));
         }
         try {
-            Labels.parse(label);
+            parser.accept(label);
         } catch (IllegalArgumentException e) {
             throw new BadRow(
                     "column '%s': %s", settings.columns().getOrDefault(role, role), String.valueOf(e.getMessage()));

@@ -75,20 +75,20 @@ public record ModelReward(
         String separator,
 
         @Default("least")
-        @Doc("Aggregation of step scores: least (minimum), mean, last, share (fraction above 0) or product (of"
-                + " probabilities).")
+        @Doc("Aggregation of step scores: least (minimum), most (maximum), mean, last, share (fraction above 0),"
+                + " product or geometric-mean (of probabilities), or mean-odds.")
         OfSteps ofSteps,
 
         @Later
         @Default("auto")
-        @Doc(
-                "Input of an encoder: pair (the tokenizer's text pair), joined (prompt and completion as one text), completion, or auto (as it was trained, else pair).")
+        @Doc("Input of an encoder: pair (the tokenizer's text pair), joined (prompt and completion as one text),"
+                + " completion, or auto (as it was trained, else pair).")
         EncoderInput input,
 
         @Later
         @Default("false")
-        @Doc(
-                "Whether an encoder truncates an input that exceeds its context length, the longer text first, instead of failing. One trained with truncate always does.")
+        @Doc("Whether an encoder truncates an input that exceeds its context length, the longer text first, instead"
+                + " of failing. One trained with truncate always does.")
         boolean truncate)
         implements ModelJudge {
     /** The scale of the score. */
@@ -145,7 +145,13 @@ public record ModelReward(
         /** The share of steps that are rather right than wrong, above 0. */
         SHARE,
         /** The product of σ(value): the probability that all are right, if they are independent. */
-        PRODUCT;
+        PRODUCT,
+        /** The highest. */
+        MOST,
+        /** The geometric mean of σ(value), which unlike the product does not favour few steps. */
+        GEOMETRIC_MEAN,
+        /** The mean of the odds exp(value). */
+        MEAN_ODDS;
 
         double of(double[] values) {
             return switch (this) {
@@ -158,6 +164,14 @@ public record ModelReward(
                     DoubleStream.of(values)
                             .map(value -> 1 / (1 + Math.exp(-value)))
                             .reduce(1, (all, one) -> all * one);
+                case MOST -> DoubleStream.of(values).max().orElseThrow();
+                case GEOMETRIC_MEAN ->
+                    Math.exp(DoubleStream.of(values)
+                            .map(ScoreHead::logSigmoid)
+                            .average()
+                            .orElseThrow());
+                case MEAN_ODDS ->
+                    DoubleStream.of(values).map(Math::exp).average().orElseThrow();
             };
         }
     }
@@ -175,12 +189,14 @@ public record ModelReward(
         ScoreHead.of(this, spec);
         if (spec.shape().isEncoder() && !separator.isEmpty()) {
             throw RunException.input(
-                    "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key, or use a decoder as a process reward model)",
+                    "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key,"
+                            + " or use a decoder as a process reward model)",
                     model);
         }
         if (!spec.shape().isEncoder() && (truncate || input != EncoderInput.AUTO)) {
             throw RunException.input(
-                    "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as BERT)",
+                    "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as"
+                            + " BERT)",
                     truncate ? "truncate" : "input", model);
         }
     }

@@ -17,6 +17,7 @@ import org.waggle.executor.gradient.SequenceValues;
 import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.reward.MemberScores;
 import org.waggle.executor.reward.judge.ModelReward.OfSteps;
 import org.waggle.executor.reward.judge.ModelReward.Output;
 import org.waggle.executor.tokenizer.Pooling;
@@ -103,8 +104,10 @@ final class RewardScorer {
         OfSteps rule = reward.ofSteps();
         double[] logOdds = logits.stream().mapToDouble(head::logOdds).toArray();
         return switch (rule) {
-            case LEAST, MEAN, LAST -> rule.of(steps);
-            case SHARE -> rule.of(logOdds);
+            case LEAST, MOST, MEAN, LAST -> rule.of(steps);
+            case SHARE, MEAN_ODDS -> rule.of(logOdds);
+            case GEOMETRIC_MEAN ->
+                reward.output() == Output.LOG_PROBABILITY ? Math.log(rule.of(logOdds)) : rule.of(logOdds);
             case PRODUCT ->
                 reward.output() == Output.LOG_PROBABILITY
                         ? DoubleStream.of(logOdds).map(ScoreHead::logSigmoid).sum()
@@ -123,6 +126,6 @@ final class RewardScorer {
                         logits.stream().mapToDouble(step -> step[index]).toArray())
                 .mapToDouble(steps -> hasSteps() ? reward.ofSteps().of(steps) : steps[0])
                 .toArray();
-        return new Remark(Arrays.toString(each), "");
+        return MemberScores.remark(each);
     }
 }

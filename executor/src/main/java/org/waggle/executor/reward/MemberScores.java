@@ -1,0 +1,32 @@
+package org.waggle.executor.reward;
+
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.waggle.common.data.Remark;
+
+/**
+ * The scores of an ensemble's members for one completion. Its remark holds them as a JSON array, which SQL can read.
+ */
+public final class MemberScores {
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+\\.\\d+(E-?\\d+)?");
+
+    private MemberScores() {}
+
+    /** Returns the remark for finite scores, [members]. */
+    public static Remark remark(double[] scores) {
+        return new Remark(Arrays.toString(scores), "");
+    }
+
+    /** Returns the scores in a remark, [members]; empty if it is not an ensemble's. */
+    public static double[] of(Remark remark) {
+        String words = remark.words();
+        if (!words.startsWith("[") || !words.endsWith("]")) {
+            return new double[0];
+        }
+        String[] numbers = words.substring(1, words.length() - 1).split(", ", -1);
+        return Stream.of(numbers).allMatch(NUMBER.asMatchPredicate())
+                ? Stream.of(numbers).mapToDouble(Double::parseDouble).toArray()
+                : new double[0];
+    }
+}
