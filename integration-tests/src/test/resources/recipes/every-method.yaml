@@ -59,15 +59,9 @@ spark-reflect:
 rescore:
   before: [{type: sample}]
   after: [{type: temporal-self-rewarding}]
-# The policy first learns to write yes or no.
 judge-sft:
   before: &critiqued
-    - {type: master-rm, model: policy, steps: 10, task: {task: LABELLED, judge: *judge}, optimizer: {learning-rate: 0.01}}
-    - type: score
-      model: policy
-      task: LABELLED
-      failed-rewards: drop
-      rewards: {own: {type: critiques, judge: {<<: *judge, model: policy, precision: float32, sampling: {max-tokens: 6}}}}
+    - {type: score, model: policy, task: LABELLED, rewards: {teacher: {type: critiques, judge: {<<: *judge, server: SERVER}}}}
 meta-reward-model:
   recipe: *with-reward-model
   before: *critiqued

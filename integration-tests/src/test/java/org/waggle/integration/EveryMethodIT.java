@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,9 @@ class EveryMethodIT {
 
     private static final Pattern ALL_TURNS =
             Pattern.compile("(?s).*Count\\..+Take (\\d)\\..+Took \\1\\..+Add one\\..+");
+
+    @AutoClose
+    private static final ApprovingJudge TEACHER = new ApprovingJudge();
 
     @TempDir
     private static Path folder;
@@ -174,6 +178,7 @@ class EveryMethodIT {
         return recipe.replaceAll(
                         "PROMPTS|DEMONSTRATIONS|PAIRS|LABELLED|RATED",
                         "{type: dataset, path: '%s/$0.jsonl', held-out: 0}".formatted(folder))
+                .replace("SERVER", "'%s'".formatted(TEACHER.url()))
                 .replace("MODEL", "'%s'".formatted(model));
     }
 

@@ -29,6 +29,8 @@ class MethodReferenceTest {
             JUDGED,
             "spct",
             JUDGED,
+            "spark-pairwise",
+            JUDGED.replace(", task: addition", ""),
             "spark-coevo",
             JUDGED.replace(", task: addition", ""));
 

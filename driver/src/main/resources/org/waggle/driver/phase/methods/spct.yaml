@@ -1,6 +1,6 @@
 about: >-
-  Trains an LLM judge with RL to grade the chosen completion higher (SPCT). The paper first runs SFT on the judge's own
-  correct judgements.
+  Trains an LLM judge with RL to grade the chosen completion higher (SPCT). Follows judge-sft on the judge's own
+  correct critiques.
 paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 keys:
   type: rl

@@ -1,6 +1,7 @@
 about: >-
   Self-rewarding DPO with past and future completions. Rejected is the worst completion of the first or latest sample
-  phase. Chosen is the best of the latest, or of a look-ahead copy sampled in a phase named future.
+  phase; a rescore phase updates the first one's scores. Chosen is the best of the latest, or of a look-ahead copy
+  sampled in a phase named future.
 paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 keys:
   type: pairs
@@ -9,12 +10,12 @@ keys:
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     sql: |-
       WITH times AS (
-        SELECT min_by(phase, step) AS past,
-          max_by(phase, step) FILTER (WHERE phase NOT LIKE 'future%') AS present,
-          max(step) FILTER (WHERE phase NOT LIKE 'future%') AS now
+        SELECT coalesce(max_by(phase, step) FILTER (WHERE phase LIKE 'rescore%'), min_by(phase, step)) AS past,
+          max_by(phase, step) FILTER (WHERE phase NOT RLIKE '^(future|rescore)') AS present,
+          max(step) FILTER (WHERE phase NOT RLIKE '^(future|rescore)') AS now
         FROM rollouts),
       finished AS (
-        SELECT *, phase = past AS is_past, phase = present AS is_present, step > now AS is_future
+        SELECT *, phase = past AS is_past, phase = present AS is_present, step > now AND phase <> past AS is_future
         FROM rollouts, times
         WHERE completion RLIKE r'\S' AND stop_reason <> 'length' AND NOT isnan(reward))
       SELECT prompt, chat,

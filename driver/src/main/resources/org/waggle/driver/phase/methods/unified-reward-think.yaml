@@ -1,6 +1,6 @@
 about: >-
-  Trains an LLM judge with RL on the examples that it misjudged. Reads them from earlier phases with a reward named
-  right.
+  Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
+  phases with a reward named right. Rewards the correct verdict, and the format of a judge with reasoning: think.
 paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 keys:
   type: rl
@@ -8,12 +8,13 @@ keys:
   task:
     type: query
     columns: {prompt: prompt, answer: answer}
+    max-tokens: 4096
     sql: |-
       SELECT prompt, chat, answer
       FROM rollouts
       WHERE rewards['right'] IS NOT NULL
       GROUP BY group_id, prompt, chat, answer
-      HAVING min(rewards['right']) < 1
+      HAVING min(rewards['right']) < 1 OR md5(prompt) < '1999'
       ORDER BY prompt, chat, answer
-  rewards: {right: {type: verdict, form: auto}}
+  rewards: {right: {type: verdict, form: auto}, format: format-tags}
   objective: {kl-coefficient: 0.04}

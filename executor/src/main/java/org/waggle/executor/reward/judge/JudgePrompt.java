@@ -15,19 +15,22 @@ import org.waggle.executor.tokenizer.Transcript;
  * @param template the whole text, with places for the parts; empty for the usual one
  * @param criteriaTemplate how it is asked for criteria, likewise
  * @param showsAnswer whether it sees the reference answer
+ * @param reasoning what it writes before the verdict
  */
-record JudgePrompt(String question, String template, String criteriaTemplate, boolean showsAnswer) {
+record JudgePrompt(
+        String question, String template, String criteriaTemplate, boolean showsAnswer, Reasoning reasoning) {
     private static final String QUESTION = "question";
     private static final String COMPLETION = "completion";
     private static final String ANSWER = "answer";
     private static final String CRITERIA = "criteria";
     private static final String PROMPT = "prompt";
     private static final PromptTemplate FOR_CRITERIA = new PromptTemplate("""
-            Problem:
-            {prompt}
+        Problem:
+        {prompt}
 
-            Replies to it will be judged by this question: {question}
-            What must a good reply have? List the few points that decide, one a line. Write no reply yourself.""");
+        Replies to it will be judged by this question: {question}
+        What must a good reply have? List the few points that decide, one a line. Write no reply yourself.\
+        """);
 
     /** Requires that a template has places for what it must say. */
     void check(boolean hasCriteria) {
@@ -42,6 +45,11 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
                     PROMPT,
                     template,
                     "must not contain {answer} when shows-answer is false");
+            Check.that(
+                    reasoning == Reasoning.BRIEF || template.contains("{verdict}"),
+                    PROMPT,
+                    template,
+                    "must contain {verdict}, which holds the instruction that reasoning sets");
         }
         Check.that(
                 criteriaTemplate.isEmpty() || (hasCriteria && criteriaTemplate.contains("{" + PROMPT + "}")),
@@ -63,11 +71,16 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
      * @param line what the reply must end with
      */
     String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
+        // A template has its own request for reasons, unless the recipe names a style.
+        boolean isBare = !template.isEmpty() && reasoning == Reasoning.BRIEF;
+        return of(problem, completions, criteria, isBare ? line.wanted() : reasoning.instruction(line));
+    }
+
+    /** The same with any instruction on the format of the response. */
+    String of(Problem problem, List<String> completions, String criteria, String instruction) {
         String answer = showsAnswer ? problem.answer() : "";
         if (template.isEmpty()) {
-            return usual(Transcript.of(problem), answer, criteria, completions)
-                    + "\n\nSay why in a few sentences. "
-                    + line.wanted();
+            return usual(Transcript.of(problem), answer, criteria, completions) + "\n\n" + instruction;
         }
         return new PromptTemplate(template)
                 .filled(Map.of(
@@ -82,7 +95,7 @@ record JudgePrompt(String question, String template, String criteriaTemplate, bo
                         COMPLETION,
                         completions.size() == 1 ? completions.get(0) : listed(completions),
                         "verdict",
-                        line.wanted()));
+                        instruction));
     }
 
     private String usual(String prompt, String answer, String criteria, List<String> completions) {

@@ -4,9 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,16 +14,12 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Precision;
-import org.waggle.common.data.Remark;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
-import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
-import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.reward.external.Service;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
 
@@ -119,7 +113,13 @@ public record JudgeReward(
         Precision precision,
 
         @Default("1") @Doc("Number of CPU threads of a local judge.")
-        int threads)
+        int threads,
+
+        @Later
+        @Default("brief")
+        @Doc("What the judge writes before its verdict: brief (a few sentences), principles (weighted principles, then"
+                + " a critique) or think (scores by dimension in <think> tags, with the verdict in <answer> tags).")
+        Reasoning reasoning)
         implements ModelJudge {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -138,7 +138,7 @@ public record JudgeReward(
         Check.that(extraBody.isEmpty() || !server.isEmpty(), "extra-body", "a map", "must be empty without a server");
         ChatRequests.check(extraBody);
         Check.that(concurrency >= 1 && concurrency <= 1024, "concurrency", concurrency, "must be from 1 to 1024");
-        new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer).check(criteria);
+        new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning).check(criteria);
         Check.that(separator.isEmpty() || !compares, "separator", separator, "must be empty when compares is true");
         Check.that(votes >= 1, "votes", votes, "must be >= 1");
         Check.that(
@@ -197,7 +197,8 @@ public record JudgeReward(
                 prompting,
                 variables,
                 precision,
-                threads);
+                threads,
+                reasoning);
     }
 
     @Override
@@ -205,12 +206,12 @@ public record JudgeReward(
         return Set.of();
     }
 
-    /** Each request has its own timeout and retries, which a limit for the whole group would cut short. */
     @Override
     public Kind kind() {
         return verdict instanceof VerdictForm.YesNo ? Kind.LEARNED_VERDICT : Kind.LEARNED_SCORE;
     }
 
+    /** Each request has its own timeout and retries, which a limit for the whole group would cut short. */
     @Override
     public boolean hasTimeLimit() {
         return false;
@@ -228,64 +229,26 @@ public record JudgeReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        if (group.size() == 0) {
-            return Scores.of();
-        }
-        return asked().map(local -> score(new LocalGenerator(local), group, context))
-                .orElseGet(() -> scoreOnServer(group, context));
+        return new Voting(this, generator()).scores(group, context.seed(), UnaryOperator.identity());
     }
 
-    private Scores scoreOnServer(Group group, StepContext context) {
-        Service service = new Service(server, headers, timeoutSeconds, retries);
-        ChatRequests requests = new ChatRequests(model, variables, extraBody);
-        Scores scores = score(new ServedGenerator(service, requests, concurrency), group, context);
-        // Only now, as masking the responses could change a verdict.
-        UnaryOperator<String> redact = text -> Secrets.mask(service.redact(text), requests.secrets());
-        List<Remark> remarks = scores.remarks().stream()
-                .map(remark -> new Remark(redact.apply(remark.words()), redact.apply(remark.failure())))
-                .toList();
-        return new Scores(scores.values(), scores.steps(), remarks);
+    /** Returns the model, local or served. */
+    TextGenerator generator() {
+        return asked().<TextGenerator>map(LocalGenerator::new)
+                .orElseGet(() -> new ServedGenerator(
+                        new Service(server, headers, timeoutSeconds, retries),
+                        new ChatRequests(model, variables, extraBody),
+                        concurrency));
     }
 
-    private Scores score(TextGenerator generator, Group group, StepContext context) {
-        JudgePrompt text = text();
-        Reply rubric = criteria ? criteria(generator, text, group, context.seed()) : new Reply("", "");
-        String wanted = rubric.said();
-        if (wanted.isEmpty() && !rubric.flaw().isEmpty()) {
-            return Tally.failed(group.size(), rubric);
-        }
-        VerdictLine line = new VerdictLine(verdict, compares ? group.size() : 1);
-        Beginnings shown = Beginnings.of(group, new Steps(separator));
-        List<Ballot> ballots =
-                compares ? Ballot.together(group, votes, context.seed()) : shown.ballots(votes, context.seed());
-        List<Question> questions = new ArrayList<>();
-        for (Ballot ballot : ballots) {
-            List<String> replies =
-                    ballot.places().stream().map(shown.texts()::get).toList();
-            questions.add(new Question(text.of(group.problem(), replies, wanted, line), ballot.votes(), ballot.seed()));
-        }
-        List<List<Reply>> replies = generator.replies(questions, settings());
-        Tally tally = new Tally(shown.texts().size(), votes);
-        for (int i = 0; i < ballots.size(); i++) {
-            Ballot ballot = ballots.get(i);
-            replies.get(i).forEach(reply -> tally.add(ballot, reply, line));
-        }
-        return shown.whole(tally.scores(wanted));
-    }
-
-    /** What it is told. */
+    /** Returns the builder of its prompts. */
     JudgePrompt text() {
-        return new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer);
+        return new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning);
     }
 
-    /** Drawn by the problem's seed alone, so that they are the same whichever of its completions are judged. */
-    private Reply criteria(TextGenerator generator, JudgePrompt text, Group group, Seed seed) {
-        Question question = new Question(text.forCriteria(group.problem()), 1, seed.at("criteria"));
-        return generator.replies(List.of(question), settings()).get(0).get(0);
-    }
-
-    private SamplingSettings settings() {
-        return votes > 1
+    /** Returns the settings for a number of samples of one judgement: greedy decoding for a single one. */
+    SamplingSettings settings(int samples) {
+        return samples > 1
                 ? sampling
                 : new SamplingSettings(
                         0,
@@ -295,5 +258,15 @@ public record JudgeReward(
                         sampling.minTokens(),
                         sampling.maxTokens(),
                         sampling.stop());
+    }
+
+    /** Returns the value of a component's key {@code judge}, which must be an LLM judge. */
+    static JudgeReward of(Reward judge) {
+        Check.that(
+                judge instanceof JudgeReward,
+                "judge",
+                judge.getClass().getSimpleName(),
+                "must be a reward of the type judge");
+        return (JudgeReward) judge;
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.executor.reward.judge;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +20,6 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.tokenizer.Transcript;
 
 /**
  * What a judge in words is asked about replies whose verdict is known: for training it, or for letting a policy judge
@@ -54,11 +52,7 @@ public record Judgements(
 
     /** Checks the judge and the share. */
     public Judgements {
-        Check.that(
-                judge instanceof JudgeReward,
-                "judge",
-                judge.getClass().getSimpleName(),
-                "must be a reward of the type judge");
+        JudgeReward.of(judge);
         Check.that(beginnings >= 0 && beginnings <= 1, "beginnings", beginnings, "must be in [0, 1]");
     }
 
@@ -129,19 +123,9 @@ public record Judgements(
 
     /** The question about replies, whose scores are known. */
     private Problem asked(Problem problem, List<String> replies, double... scores) {
-        List<String> shown = replies.stream()
-                .map(reply -> Transcript.completion(problem, reply))
-                .toList();
-        VerdictLine line = new VerdictLine(asked().verdict(), replies.size());
-        List<String> verdicts = new ArrayList<>();
-        for (double score : scores) {
-            verdicts.add(asked().verdict().verdict(score));
-        }
-        return new Problem(
-                problem.id(),
-                asked().text().of(problem, shown, asked().criteria() ? criteria(problem) : "", line),
-                String.join(", ", verdicts),
-                Map.of());
+        LabelledQuestion question =
+                LabelledQuestion.of(asked(), problem, replies, asked().criteria() ? criteria(problem) : "", scores);
+        return new Problem(problem.id(), question.prompt(), question.verdict(), Map.of());
     }
 
     private static String criteria(Problem problem) {

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.reward.external.Service;
 
@@ -52,6 +53,11 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
         } finally {
             pending.forEach(votes -> votes.forEach(vote -> vote.cancel(true)));
         }
+    }
+
+    @Override
+    public String redacted(String text) {
+        return Secrets.mask(service.redact(text), requests.secrets());
     }
 
     private Reply reply(ObjectNode body, int maxTokens) {

@@ -30,12 +30,11 @@ final class Tally {
         }
     }
 
-    /** Returns no score for any completion, because of one reply that all of them depend on. */
-    static Scores failed(int completions, Reply reply) {
+    /** Returns no score for any completion, because of a failure that affects all of them. */
+    static Scores failed(int completions, String failure) {
         double[] none = new double[completions];
         Arrays.fill(none, Double.NaN);
-        return new Scores(
-                none, new double[completions][0], Collections.nCopies(completions, new Remark("", reply.flaw())));
+        return new Scores(none, new double[completions][0], Collections.nCopies(completions, new Remark("", failure)));
     }
 
     /** Counts a reply for the completions that were shown, which puts them back in their own order. */

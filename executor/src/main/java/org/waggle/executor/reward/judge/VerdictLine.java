@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import org.waggle.common.failure.OneLine;
 
 /**
@@ -18,10 +20,20 @@ record VerdictLine(VerdictForm form, int completions) {
 
     /** What the judge is told of it. */
     String wanted() {
+        return "End with a line that has only " + content();
+    }
+
+    /** Describes the line's content, as the end of a sentence. */
+    String content() {
         return completions == 1
-                ? "End with a line that has only %s.".formatted(form.wanted())
-                : "End with a line that has only %d verdicts with commas between them, one for each reply in the order above. A verdict is %s."
+                ? form.wanted() + "."
+                : "%d verdicts with commas between them, one for each reply in the order above. A verdict is %s."
                         .formatted(completions, form.wanted());
+    }
+
+    /** Returns the line for scores in [0, 1], [completions]. */
+    String text(double... scores) {
+        return DoubleStream.of(scores).mapToObj(form::verdict).collect(Collectors.joining(", "));
     }
 
     /** Returns the scores of a reply, [completions]; empty if a verdict is missing, invalid or contradicted. */

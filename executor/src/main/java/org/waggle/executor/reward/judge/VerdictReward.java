@@ -43,7 +43,8 @@ public record VerdictReward(
         return said.isPresent() && agree(right, said.get()) ? 1 : 0;
     }
 
-    private static boolean agree(double[] right, double[] said) {
+    /** Whether scores equal a single correct one, or rank several as the correct ones do. */
+    static boolean agree(double[] right, double[] said) {
         if (right.length == 1) {
             return right[0] == said[0];
         }

@@ -50,7 +50,8 @@ class JudgementsTest {
                 Prompting.AUTO,
                 Map.of(),
                 Precision.FLOAT32,
-                1);
+                1,
+                Reasoning.BRIEF);
     }
 
     @Test
@@ -161,10 +162,12 @@ class JudgementsTest {
         @Override
         public Problem problem(Seed seed, Split split, long index) {
             Chat chat = new Chat("""
-                    {"messages": [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Hi"},
-                      {"role": "assistant", "content": "Hello"}, {"role": "user", "content": "Time?"}]}""");
+                {"messages": [{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Hi"},
+                  {"role": "assistant", "content": "Hello"}, {"role": "user", "content": "Time?"}]}\
+                """);
             String reply = """
-                    {"role": "assistant", "tool_calls": [{"function": {"name": "clock", "arguments": "{}"}}]}""";
+                {"role": "assistant", "tool_calls": [{"function": {"name": "clock", "arguments": "{}"}}]}\
+                """;
             return new Problem("1", "Time?", chat, "", Map.of(Prompts.REPLY, reply));
         }
 

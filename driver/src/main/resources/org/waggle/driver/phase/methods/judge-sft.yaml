@@ -1,0 +1,19 @@
+about: >-
+  SFT of an LLM judge on generated critiques and rubrics. Reads those that a critiques, open-rubrics or process-judge
+  reward kept in the latest phase with such a reward.
+paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
+keys:
+  type: sft
+  optimizer: {learning-rate: auto 5e-6}
+  task:
+    type: query
+    columns: {prompt: prompt, completion: completion}
+    max-tokens: 4096
+    sql: |-
+      SELECT critique.prompt, '' AS chat, critique.completion
+      FROM rollouts
+      LATERAL VIEW inline(from_json(extra['critiques'],
+        'array<struct<prompt: string, completion: string, kept: boolean>>')) critique
+      WHERE critique.kept
+        AND phase = (SELECT max_by(phase, step) FROM rollouts WHERE extra['critiques'] IS NOT NULL)
+      ORDER BY critique.prompt, critique.completion

@@ -1,0 +1,18 @@
+about: >-
+  Trains a reward model to predict whether an LLM judge's critique is correct (SPCT). Reads the critiques of the latest
+  phase with a critiques reward. Use the result in a reward of type meta-votes.
+paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
+keys:
+  type: labelled
+  task:
+    type: query
+    columns: {prompt: prompt, completion: completion, label: label}
+    max-tokens: 4096
+    sql: |-
+      SELECT critique.prompt, '' AS chat, critique.completion, critique.correct AS label
+      FROM rollouts
+      LATERAL VIEW inline(from_json(extra['critiques'],
+        'array<struct<prompt: string, completion: string, correct: boolean, hinted: boolean>>')) critique
+      WHERE NOT critique.hinted
+        AND phase = (SELECT max_by(phase, step) FROM rollouts WHERE extra['critiques'] IS NOT NULL)
+      ORDER BY critique.prompt, critique.completion

@@ -1,0 +1,77 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Remark;
+import org.waggle.common.data.Scores;
+import org.waggle.common.data.Seed;
+import org.waggle.executor.gradient.Steps;
+
+/**
+ * Collects an LLM judge's votes on a group, and averages them.
+ *
+ * @param judge its settings
+ * @param generator its model
+ */
+record Voting(JudgeReward judge, TextGenerator generator) {
+    /**
+     * Returns the scores of a group's completions.
+     *
+     * @param filter receives all votes on the same completions, and returns those that count
+     */
+    Scores scores(Group group, Seed seed, UnaryOperator<List<Vote>> filter) {
+        if (group.size() == 0) {
+            return Scores.of();
+        }
+        Reply rubric = rubric(group.problem(), seed);
+        if (rubric.said().isEmpty() && !rubric.flaw().isEmpty()) {
+            return redacted(Tally.failed(group.size(), rubric.flaw()));
+        }
+        Beginnings shown = Beginnings.of(group, new Steps(judge.separator()));
+        Tally tally = new Tally(shown.texts().size(), judge.votes());
+        for (List<Vote> votes : votes(shown, rubric.said(), seed)) {
+            filter.apply(votes).forEach(vote -> tally.add(vote.ballot(), vote.reply(), vote.line()));
+        }
+        return redacted(shown.whole(tally.scores(rubric.said())));
+    }
+
+    /** Sampled with the problem's seed alone, so that it is the same whichever of its completions are judged. */
+    private Reply rubric(Problem problem, Seed seed) {
+        return judge.criteria()
+                ? generator.reply(judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
+                : new Reply("", "");
+    }
+
+    /** Returns [texts][votes], or [1][votes] if the judge compares. */
+    private List<List<Vote>> votes(Beginnings shown, String rubric, Seed seed) {
+        Group group = shown.group();
+        VerdictLine line = new VerdictLine(judge.verdict(), judge.compares() ? group.size() : 1);
+        List<Ballot> ballots =
+                judge.compares() ? Ballot.together(group, judge.votes(), seed) : shown.ballots(judge.votes(), seed);
+        List<Question> questions = new ArrayList<>();
+        for (Ballot ballot : ballots) {
+            List<String> texts =
+                    ballot.places().stream().map(shown.texts()::get).toList();
+            String prompt = judge.text().of(group.problem(), texts, rubric, line);
+            questions.add(new Question(prompt, ballot.votes(), ballot.seed()));
+        }
+        List<List<Reply>> replies = generator.replies(questions, judge.settings(judge.votes()));
+        List<List<Vote>> votes = IntStream.range(0, ballots.size())
+                .mapToObj(i -> replies.get(i).stream()
+                        .map(reply -> new Vote(ballots.get(i), questions.get(i).text(), reply, line))
+                        .toList())
+                .toList();
+        return judge.compares() ? List.of(votes.stream().flatMap(List::stream).toList()) : votes;
+    }
+
+    private Scores redacted(Scores scores) {
+        List<Remark> remarks = scores.remarks().stream()
+                .map(remark -> new Remark(generator.redacted(remark.words()), generator.redacted(remark.failure())))
+                .toList();
+        return new Scores(scores.values(), scores.steps(), remarks);
+    }
+}
