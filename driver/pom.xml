@@ -12,6 +12,7 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
     <!-- Plugins are found by their service files: tests read all recipes, and write the references of all components. -->
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-agents</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-explore</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version><scope>test</scope></dependency>

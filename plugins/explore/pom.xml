@@ -10,18 +10,13 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 
-  <profiles>
-    <!-- Takes the place of the next one: without tests there is no such jar. -->
-    <profile><id>quick</id></profile>
-    <!-- The contracts of the axes, for the tests. -->
-    <profile>
-      <id>contracts</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
-      <dependencies>
-        <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>src/main/torchscript</directory><targetPath>org/waggle/explore/network</targetPath></resource>
+    </resources>
+  </build>
 </project>

@@ -139,6 +139,11 @@ public record RunFolder(Path root) {
         return new Path(root, "rollouts");
     }
 
+    /** Every evaluation of a job, as a Parquet table partitioned by step. */
+    public Path evaluations() {
+        return new Path(root, "evaluations");
+    }
+
     /** Completions of a few held-out prompts before and after training, for the report. */
     public Path previews() {
         return new Path(root, "previews");

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Job;
 
 /** Generates the Markdown reference of all recipe keys: {@code docs/recipe.md} and {@code docs/reference/}. */
 public final class RecipeReference {
@@ -44,6 +45,9 @@ public final class RecipeReference {
 
     private SortedMap<String, String> generate() {
         String topLevel = table(Recipe.class, ReferencePage.SECTIONS, FOLDER);
+        if (!schema.components(Job.class).isEmpty()) {
+            assignPage(Job.class, ReferencePage.JOBS);
+        }
         SortedMap<String, String> pages = new TreeMap<>();
         while (!pending.isEmpty()) {
             Class<?> type = pending.remove();

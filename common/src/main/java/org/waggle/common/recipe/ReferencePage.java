@@ -20,7 +20,8 @@ enum ReferencePage {
     EVALUATORS("Evaluators", "Metrics on the held-out set, such as pass@k."),
     TRACKERS("Trackers", "Experiment tracking with TensorBoard and MLflow."),
     SECTIONS("General settings", "Engine, checkpoints, scheduled runs, sampling parameters and optimizer."),
-    SWARM("Swarm", "Multiple policies that share rollouts.");
+    SWARM("Swarm", "Multiple policies that share rollouts."),
+    JOBS("Jobs", "Algorithms without a language model, which a recipe names by the key `job`.");
 
     private final String title;
     private final String summary;

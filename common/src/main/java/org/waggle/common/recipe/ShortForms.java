@@ -71,7 +71,7 @@ final class ShortForms {
     }
 
     /** The file's name without folders and ending, in the letters that a run may have. */
-    private static String nameOf(String source) {
+    static String nameOf(String source) {
         String file = source.substring(Math.max(source.lastIndexOf('/'), source.lastIndexOf('\\')) + 1);
         String name = file.replaceFirst("\\.(ya?ml|json)$", "")
                 .replaceAll("[^A-Za-z0-9._-]+", "-")

@@ -71,8 +71,12 @@ final class CheckCommand implements Callable<Integer> {
         }
         RunSurroundings around = spark.surroundings();
         Storage storage = around.storage();
-        Recipe read =
-                RecipeOptions.tried(parts.recipe(recipe, storage), parts.with(recipes.overrides(), storage), around);
+        RecipeText text = parts.recipe(recipe, storage);
+        if (text.isJob()) {
+            System.out.print(new JobLauncher(spark).check(text, parts.forJob(recipes.overrides())));
+            return 0;
+        }
+        Recipe read = RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), around);
         printRedacted(read);
         System.out.print(Secrets.redact(around.decisions() + RunPlan.of(read, storage)));
         System.out.print(RunPlan.processor(read, storage));

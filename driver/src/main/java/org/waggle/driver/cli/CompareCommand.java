@@ -7,16 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.JobRecipe;
 import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.compare.Arm;
+import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.compare.ArmsFile;
 import org.waggle.driver.compare.Comparison;
 import org.waggle.driver.compare.ComparisonReport;
@@ -65,9 +68,13 @@ final class CompareCommand implements Callable<Integer> {
         RunSurroundings around = spark.surroundings();
         Storage storage = around.storage();
         RecipeReader reader = new RecipeReader(RecipeOptions.components());
-        String name = reader.read(ArmsFile.class, arms.toString(), text, read -> Optional.empty())
-                .name();
-        org.apache.hadoop.fs.Path root = storage.qualified(run == null ? "runs/" + name : run);
+        ArmsFile given = reader.read(ArmsFile.class, arms.toString(), text, read -> Optional.empty());
+        org.apache.hadoop.fs.Path root = storage.qualified(run == null ? "runs/" + given.name() : run);
+        if (given.arms().stream()
+                .allMatch(arm -> Files.isRegularFile(file(arm)) && text(arm).isJob())) {
+            compareJobs(given, root, text);
+            return 0;
+        }
         ArmRecipes read = new ArmRecipes(recipes, around, new org.apache.hadoop.fs.Path(root, "recipes"));
         ArmsFile file = reader.read(ArmsFile.class, arms.toString(), text, it -> objection(it, read));
         try (StopNotice notice = new StopNotice("Resume with: " + again());
@@ -83,6 +90,19 @@ final class CompareCommand implements Callable<Integer> {
             notice.finished();
         }
         return 0;
+    }
+
+    private void compareJobs(ArmsFile file, org.apache.hadoop.fs.Path root, String text) {
+        JobLauncher jobs = new JobLauncher(spark);
+        BiFunction<Arm, Long, JobRecipe> recipe = (arm, seed) -> jobs.read(text(arm), overrides(arm, seed));
+        file.arms().forEach(arm -> jobs.validate(recipe.apply(arm, file.seeds().get(0))));
+        ArmRuns.Target target = new ArmRuns.Target(root, file.metricName(), file.columns());
+        try (StopNotice notice = new StopNotice("Resume with: " + again());
+                JavaSparkContext context = spark.open(file.name())) {
+            ArmRunner runner = (arm, seed) -> jobs.arm(context, recipe.apply(arm, seed), arm, target);
+            write(new ComparisonReport(Comparison.run(file, runner)), root, text);
+            notice.finished();
+        }
     }
 
     /** What is wrong with the first arm that can't be run; a recipe that is read tells its own mistakes. */

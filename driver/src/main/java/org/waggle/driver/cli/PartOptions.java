@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine;
@@ -80,6 +81,16 @@ final class PartOptions {
         }
         overrides.addAll(settings());
         overrides.addAll(others);
+        return overrides;
+    }
+
+    /** Returns the overrides of a job's recipe, to which none of these options applies. */
+    List<String> forJob(List<String> overrides) {
+        if (areGiven() || !settings().isEmpty()) {
+            throw RunException.input(
+                    "Invalid command: a recipe with a job takes no --model, --data, --reward, --method or settings"
+                            + " such as --steps (use --set job.KEY=VALUE)");
+        }
         return overrides;
     }
 

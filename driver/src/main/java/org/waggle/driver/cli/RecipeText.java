@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.JobRecipes;
 import org.waggle.common.recipe.RecipeEncoding;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
@@ -43,6 +45,15 @@ record RecipeText(String name, String text) {
             return new RecipeText(source, text(source, storage.read(path)));
         }
         return new RecipeText(source, RecipeOptions.text(Path.of(source)));
+    }
+
+    /** Returns a run's resolved recipe. */
+    static RecipeText of(RunFolder run, Storage storage) {
+        return new RecipeText(run.recipe().toString(), new String(storage.read(run.recipe()), StandardCharsets.UTF_8));
+    }
+
+    boolean isJob() {
+        return JobRecipes.isJob(name, text);
     }
 
     private static String text(String source, byte[] bytes) {

@@ -3,6 +3,7 @@ package org.waggle.driver.cli;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
@@ -76,7 +77,12 @@ final class SparkOptions {
 
     /** What is around a run that is started with these options. */
     RunSurroundings surroundings() {
-        return new RunSurroundings(storage(), SparkSessions.settings(master, settings()));
+        return new RunSurroundings(storage(), conf());
+    }
+
+    /** Returns the settings that a session will have. */
+    SparkConf conf() {
+        return SparkSessions.settings(master, settings());
     }
 
     JavaSparkContext open(String name) {

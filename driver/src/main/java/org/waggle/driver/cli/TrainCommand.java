@@ -109,6 +109,10 @@ final class TrainCommand implements Callable<Integer> {
         RunSurroundings around = spark.surroundings();
         Storage storage = around.storage();
         RecipeText text = parts.recipe(file, storage);
+        if (text.isJob()) {
+            beginJob(text, goesOn);
+            return;
+        }
         List<String> overrides = parts.with(recipes.overrides(), storage);
         GivenRecipe given = RecipeOptions.given(text, overrides, around);
         RunFolder wanted = new RunFolder(storage.qualified(run == null ? "runs/" + given.name() : run));
@@ -134,6 +138,15 @@ final class TrainCommand implements Callable<Integer> {
                 },
                 wanted,
                 TrainCommand::inherited);
+    }
+
+    private void beginJob(RecipeText text, boolean goesOn) {
+        JobLauncher jobs = new JobLauncher(spark);
+        if (goesOn) {
+            jobs.startOrResume(text, parts.forJob(recipes.overrides()), run, grace);
+        } else {
+            jobs.start(text, parts.forJob(recipes.overrides()), run, grace);
+        }
     }
 
     /** A run's own recipe.yaml lacks the keys of later releases, which must not get today's defaults. */
@@ -171,10 +184,15 @@ final class TrainCommand implements Callable<Integer> {
                 || !recipes.overrides().stream().allMatch(RecipeReader::appliesOnResume)
                 || !parts.settings().isEmpty()) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings such as --steps)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings"
+                            + " such as --steps)");
         }
         Storage storage = spark.storage();
         RunFolder opened = RunFolder.open(storage, storage.qualified(root));
+        if (RecipeText.of(opened, storage).isJob()) {
+            new JobLauncher(spark).resume(opened, recipes.overrides(), grace);
+            return;
+        }
         train(recipes.resumed(storage, opened.recipe()), any -> opened, opened, Lease::acquire);
     }
 

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Components;
-import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.executor.reward.external.PythonCode;
@@ -21,12 +20,12 @@ record StoredCode(Storage storage, RunFolder folder) {
      *
      * @throws org.waggle.common.failure.RunException if one cannot be read
      */
-    static Map<String, PythonCode> originals(Recipe recipe) {
+    static Map<String, PythonCode> originals(Record recipe) {
         return files(recipe).collect(Collectors.toMap(file -> file, PythonCode::read));
     }
 
     /** Copies the files that the run has not stored yet. */
-    void store(Recipe recipe) {
+    void store(Record recipe) {
         files(recipe).filter(file -> !storage.exists(path(file))).forEach(file -> {
             byte[] archive = PythonCode.read(file).archive();
             storage.makeFolder(folder.code());
@@ -35,7 +34,7 @@ record StoredCode(Storage storage, RunFolder folder) {
     }
 
     /** Returns a recipe's code: the stored copy of each file if there is one, else the original. */
-    Map<String, PythonCode> read(Recipe recipe) {
+    Map<String, PythonCode> read(Record recipe) {
         return files(recipe).collect(Collectors.toMap(file -> file, this::read));
     }
 
@@ -48,7 +47,7 @@ record StoredCode(Storage storage, RunFolder folder) {
     }
 
     /** Returns a warning for each source file that was edited after it was stored. */
-    List<String> hints(Recipe recipe) {
+    List<String> hints(Record recipe) {
         return files(recipe)
                 .filter(file -> file.endsWith(".py") && new File(file).canRead())
                 .filter(file -> !read(file).hasSameCode(PythonCode.read(file)))
@@ -58,7 +57,7 @@ record StoredCode(Storage storage, RunFolder folder) {
                 .toList();
     }
 
-    private static Stream<String> files(Recipe recipe) {
+    private static Stream<String> files(Record recipe) {
         return Components.find(recipe, PythonComponent.class).stream()
                 .map(PythonComponent::file)
                 .distinct();

@@ -60,6 +60,10 @@ final class RowConsumer {
         return field(name, () -> list(values.length, place -> out.addFloat(values[place])));
     }
 
+    RowConsumer numbers(String name, double[] values) {
+        return field(name, () -> list(values.length, place -> out.addDouble(values[place])));
+    }
+
     RowConsumer flags(String name, boolean[] values) {
         return field(name, () -> list(values.length, place -> out.addBoolean(values[place])));
     }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.recipe.JobRecipes;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.Surroundings;
 
@@ -33,6 +34,11 @@ class GuideExamplesTest {
                 .toList();
 
         assertThat(examples).isNotEmpty().allSatisfy(example -> {
+            if (example.startsWith("job:")) {
+                assertThatCode(() -> new JobRecipes(ShippedRecipe.REGISTRY).read("example.yaml", example, List.of()))
+                        .doesNotThrowAnyException();
+                return;
+            }
             String recipe = example.startsWith("models:") ? example : override(examples.get(0), example);
             assertThatCode(() -> reader.read("example.yaml", recipe, List.of())).doesNotThrowAnyException();
         });

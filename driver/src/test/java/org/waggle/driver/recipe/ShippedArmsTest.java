@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.recipe.JobRecipes;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmsFile;
@@ -28,12 +29,20 @@ class ShippedArmsTest {
         assertThat(arms.name() + ".yaml")
                 .isEqualTo(file.getFileName().toString().replace(".yaml", "-arms.yaml"));
         for (Arm arm : arms.arms()) {
-            assertThat(new ShippedRecipe(FOLDER.resolve(arm.recipe()))
-                            .read(arm.set())
-                            .totalSteps())
+            assertThat(steps(FOLDER.resolve(arm.recipe()), arm.set()))
                     .as(arm.name())
                     .isPositive();
         }
+    }
+
+    private static int steps(Path recipe, List<String> overrides) throws IOException {
+        String text = Files.readString(recipe);
+        return JobRecipes.isJob(recipe.toString(), text)
+                ? new JobRecipes(ShippedRecipe.REGISTRY)
+                        .read(recipe.toString(), text, overrides)
+                        .job()
+                        .steps()
+                : new ShippedRecipe(recipe).read(overrides).totalSteps();
     }
 
     static List<Path> files() throws IOException {

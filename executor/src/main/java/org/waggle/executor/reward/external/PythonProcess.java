@@ -39,6 +39,7 @@ final class PythonProcess {
             "outputs",
             "randomness",
             "rewards",
+            "adapters",
             "schemas",
             "environments",
             "episodes",

@@ -12,6 +12,7 @@ import threading
 from collections.abc import Awaitable, Callable
 from typing import IO, Any
 
+from waggle_worker.adapters import call_adapter
 from waggle_worker.episodes import Episodes
 from waggle_worker.errors import error_response
 from waggle_worker.randomness import redirect_random
@@ -50,6 +51,8 @@ class Server:
         convention = request["convention"]
         if convention in CONVENTIONS:
             MAIN.submit(lambda: self.reward(number, request))
+        elif convention == "adapter":
+            MAIN.submit(lambda: self.respond_with(number, lambda: call_adapter(self.code, request)))
         elif convention == "define":
             MAIN.submit(lambda: self.respond_with(number, lambda: self.episodes.define(request)))
         elif convention == "close":

@@ -1,0 +1,20 @@
+package org.waggle.executor.reward.external;
+
+import org.waggle.common.spi.Component;
+
+/** A part of a {@link org.waggle.common.spi.Job} that calls the user's Python code through a {@link PythonAdapter}. */
+public interface AdaptedPython extends PythonComponent {
+    /** Returns the name of the function or class in the file. */
+    String function();
+
+    /** Returns the time limit of one call, in seconds. */
+    int timeoutSeconds();
+
+    /** Returns a component of the same extension point that runs this code, which a run has stored. */
+    Component bind(PythonProgram program);
+
+    /** Returns the code as the file has it now, for use outside a run. */
+    default PythonProgram program() {
+        return PythonProgram.of(this, PythonCode.read(file()));
+    }
+}

@@ -1,0 +1,81 @@
+package org.waggle.explore.diversity;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+
+/** Describes individuals by vectors. Descriptors are never stored, because a learned space changes. */
+@FunctionalInterface
+interface BehaviorSpace {
+    BehaviorSpace HAND_MADE = individuals ->
+            individuals.stream().map(each -> new Descriptor(each.behavior(), 0)).toList();
+
+    /** A point in the space, and the mean squared error of the image's reconstruction if the space is learned. */
+    record Descriptor(double[] point, double surprise) {}
+
+    /** An individual with the two criteria that it is selected by. */
+    record Scored(Individual individual, double novelty, double surprise) {}
+
+    List<Descriptor> describe(List<Individual> individuals);
+
+    /** Scores individuals by the mean distance to their nearest neighbors among each other and an archive. */
+    default List<Scored> score(List<Individual> individuals, List<Individual> archive, int neighbors) {
+        List<Descriptor> all =
+                describe(Stream.concat(individuals.stream(), archive.stream()).toList());
+        return IntStream.range(0, individuals.size())
+                .mapToObj(i -> new Scored(
+                        individuals.get(i),
+                        novelty(
+                                all.get(i),
+                                IntStream.range(0, all.size())
+                                        .filter(j -> j != i)
+                                        .mapToObj(all::get),
+                                neighbors),
+                        all.get(i).surprise()))
+                .toList();
+    }
+
+    /** Returns the novelty of each individual with respect to an archive alone; 0 if that is empty. */
+    default double[] novelty(List<Individual> individuals, List<Individual> archive, int neighbors) {
+        List<Descriptor> all =
+                describe(Stream.concat(individuals.stream(), archive.stream()).toList());
+        List<Descriptor> others = all.subList(individuals.size(), all.size());
+        return all.subList(0, individuals.size()).stream()
+                .mapToDouble(own -> novelty(own, others.stream(), neighbors))
+                .toArray();
+    }
+
+    private static double novelty(Descriptor own, Stream<Descriptor> others, int neighbors) {
+        double[] nearest = new double[neighbors];
+        Arrays.fill(nearest, Double.POSITIVE_INFINITY);
+        others.forEach(other -> insert(nearest, distance(own.point(), other.point())));
+        return Arrays.stream(nearest).filter(Double::isFinite).average().orElse(0);
+    }
+
+    /** Inserts a value into an ascending array, and drops the largest. */
+    private static void insert(double[] sorted, double value) {
+        int place = sorted.length;
+        while (place > 0 && sorted[place - 1] > value) {
+            place--;
+        }
+        if (place < sorted.length) {
+            System.arraycopy(sorted, place, sorted, place + 1, sorted.length - place - 1);
+            sorted[place] = value;
+        }
+    }
+
+    static double distance(double[] from, double[] to) {
+        if (from.length != to.length) {
+            throw RunException.input(
+                    "Invalid behavior of the environment: %d values, but also %d (must have one size)",
+                    from.length, to.length);
+        }
+        double squares = 0;
+        for (int i = 0; i < from.length; i++) {
+            squares += (from[i] - to[i]) * (from[i] - to[i]);
+        }
+        return Math.sqrt(squares);
+    }
+}

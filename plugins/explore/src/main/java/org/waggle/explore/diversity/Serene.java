@@ -1,0 +1,34 @@
+package org.waggle.explore.diversity;
+
+import java.util.Optional;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.Job;
+import org.waggle.explore.environment.Simulator;
+
+/** SERENE (arXiv:2102.03140): see {@link Exploitation}. */
+@Doc("SERENE: alternates novelty search with emitters that maximize the sparse rewards that it finds.")
+public record Serene(
+        @Doc("The environment.") Simulator environment,
+
+        @Default("100") @Doc("Number of steps, each with evolution.evaluations episodes.")
+        int steps,
+
+        @Default("{}") @Doc("The novelty search.") EvolutionSettings evolution,
+        @Default("{}") @Doc("The reward maximization.") EmitterSettings emitters)
+        implements Job {
+    /** Validates the steps. */
+    public Serene {
+        Check.that(steps >= 1, "steps", steps, "must be >= 1");
+    }
+
+    @Override
+    public Session open(Start start) {
+        return new Search(
+                environment,
+                evolution,
+                new Search.Variant(Survival.NOVELTY, Optional.empty(), Optional.of(emitters)),
+                start);
+    }
+}
