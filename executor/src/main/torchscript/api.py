@@ -11,9 +11,10 @@ from torch import Tensor
 
 from adapters import add_adapter, by_matrix, replace_whole, values_gradient
 from attention import unpack, unpack_runs
-from decoding import append_tokens, next_tokens, prefill_prompts, weights_for_decoding
+from decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, weights_for_decoding
 from fixed_cache import like_cache
-from head import gradient_norms, lm_head
+from guidance import list_candidates, sample_biased
+from head import gradient_norms, head_logits, lm_head
 from layers import linear
 from model import decoder, unpack_numbers, value_head_index
 from onednn import reordered
@@ -331,6 +332,48 @@ def replay_step(recording: int, feed: Tensor, out: Tensor, recorded: Tensor) -> 
 
 def forget_step(recording: int) -> None:
     forget(recording)
+
+
+# ---- guided decoding: GuidedStep
+
+
+def next_logits(
+    cache: Tensor,
+    last: Tensor,
+    weights: List[Tensor],
+    frequencies: Tensor,
+    numbers: Tensor,
+    eps: float,
+    advance: bool,
+    used: int,
+    runs: Tensor,
+    flash: bool,
+    feed: Tensor,
+) -> Tensor:
+    """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
+    model = decoder(weights, frequencies, numbers, eps)
+    fed = feed.to(device=cache.device, non_blocking=True)
+    return head_logits(feed_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model), lm_head(model))
+
+
+def peek(logits: Tensor, temperature: float, named: Tensor, top: Tensor, named_logp: Tensor, entropy: Tensor) -> None:
+    list_candidates(logits, temperature, named, top, named_logp, entropy)
+
+
+def biased_step(
+    logits: Tensor,
+    others: Tensor,
+    named: Tensor,
+    shifts: Tensor,
+    ends: Tensor,
+    filters: Tensor,
+    temperature: float,
+    greedy: bool,
+    filtered: bool,
+    feed: Tensor,
+    out: Tensor,
+) -> None:
+    sample_biased(logits, others, named, shifts, feed, Sampling(ends, filters, temperature, greedy, filtered), out)
 
 
 # ---- sampling alone, for its tests

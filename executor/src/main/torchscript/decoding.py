@@ -62,7 +62,9 @@ def append_tokens(tokens: Tensor, spans: List[Span], cache: Tensor, last: Tensor
     store_last(last, rms_norm(x, model.norm, config.eps), spans)
 
 
-def decode_tokens(ids: Tensor, positions: Tensor, advancing: Tensor, cache: Tensor, used: int, runs: Runs, model: Decoder) -> Tensor:
+def decode_tokens(
+    ids: Tensor, positions: Tensor, advancing: Tensor, cache: Tensor, used: int, runs: Runs, model: Decoder
+) -> Tensor:
     """Feeds a token to each of the first R slots, ids [R] at positions [R]: writes their keys and values to the cache, and
     returns their hidden states [R, H].
 
@@ -88,11 +90,11 @@ def decode_tokens(ids: Tensor, positions: Tensor, advancing: Tensor, cache: Tens
     return rms_norm(x, model.norm, config.eps)
 
 
-def next_tokens(
-    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder, how: Sampling
+def feed_tokens(
+    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder
 ) -> Tensor:
-    """A step of the first R slots, without a wait for a GPU: see step()."""
-    ids, positions, keep, too_short = feed[:4].long().unbind(0)
+    """Feeds the first R slots, and returns the hidden states [R, H] that predict their next tokens. See step()."""
+    ids, positions, keep = feed[:3].long().unbind(0)
     now = last[: feed.size(1)]
     if advance:
         if cache.dim() == 5:
@@ -100,7 +102,15 @@ def next_tokens(
         else:
             hidden = decode_into(cache, ids, positions, used, flash, model)
         now.copy_(torch.where((keep > 0).unsqueeze(1), now, hidden))
-    return sample_next(now, lm_head(model), feed[4], too_short, how)
+    return now
+
+
+def next_tokens(
+    feed: Tensor, cache: Tensor, last: Tensor, advance: bool, used: int, runs: Runs, flash: bool, model: Decoder, how: Sampling
+) -> Tensor:
+    """A step of the first R slots, without a wait for a GPU: see step()."""
+    now = feed_tokens(feed, cache, last, advance, used, runs, flash, model)
+    return sample_next(now, lm_head(model), feed[4], feed[3].long(), how)
 
 
 def weights_for_decoding(weights: List[Tensor], numbers: Tensor, reorder: bool) -> List[Tensor]:

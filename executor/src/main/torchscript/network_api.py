@@ -10,8 +10,8 @@ from torch import Tensor
 
 from attention import unpack, unpack_runs
 from batch import packed_batch
-from head import gradient_norms
-from network_decoding import append_tokens, next_tokens, prefill_prompts, token_matrices
+from head import gradient_norms, head_logits
+from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward
 from onednn import reordered
 from sampling import Sampling
@@ -158,3 +158,18 @@ def step(
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
     out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), network(weights, settings), frequencies, how))
+
+
+def next_logits(
+    cache: List[Tensor],
+    weights: Dict[str, Tensor],
+    settings: Dict[str, Tensor],
+    frequencies: Tensor,
+    used: int,
+    runs: Tensor,
+    feed: Tensor,
+) -> Tensor:
+    """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
+    net = network(weights, settings)
+    fed = feed.to(device=frequencies.device, non_blocking=True)
+    return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), net, frequencies), lm_head(net, net.weights))

@@ -42,11 +42,9 @@ def append_tokens(tokens: Tensor, spans: List[Span], entries: List[Tensor], net:
     store_last(entries[-1], hidden, spans)
 
 
-def next_tokens(
-    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor, how: Sampling
-) -> Tensor:
-    """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py. Feeds nothing if used is 0."""
-    ids, positions, keep, too_short = feed[:4].long().unbind(0)
+def feed_tokens(feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor) -> Tensor:
+    """Feeds the first R slots unless used is 0, and returns the hidden states [R, H] that predict their next tokens."""
+    ids, positions, keep = feed[:3].long().unbind(0)
     last = entries[-1][: feed.size(1)]
     if used > 0:
         advancing = keep == 0
@@ -55,7 +53,15 @@ def next_tokens(
         hidden = infer(net, cached_batch(net, frequencies, ids, positions * advancing, cache))
         assert len(cache.entries) == 0, "an architecture must use the same cache entries in every call"
         last.copy_(torch.where(cache.valid, hidden.type_as(last), last))
-    return sample_next(last, lm_head(net, net.weights), feed[4], too_short, how)
+    return last
+
+
+def next_tokens(
+    feed: Tensor, entries: List[Tensor], used: int, runs: Runs, net: Net, frequencies: Tensor, how: Sampling
+) -> Tensor:
+    """One step of the first R slots, from feed [5, R] to out [4, R] as in step() of api.py."""
+    last = feed_tokens(feed, entries, used, runs, net, frequencies)
+    return sample_next(last, lm_head(net, net.weights), feed[4], feed[3].long(), how)
 
 
 def token_matrices(net: Net, frequencies: Tensor) -> List[Tensor]:

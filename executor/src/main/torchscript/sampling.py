@@ -1,6 +1,6 @@
 """Draws tokens from logits [R, V], one a row, by uniform numbers that are given: the same ones draw the same tokens."""
 
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 import torch
 from torch import Tensor
@@ -34,30 +34,39 @@ def sample(logits: Tensor, uniforms: Tensor, too_short: Tensor, how: Sampling, o
     for z, u, short, own, scores in zip(
         logits.split(rows), uniforms.split(rows), too_short.split(rows), tokens.split(rows), out.split(rows, 1)
     ):
-        own.copy_(sample_rows(z, u, short, how, scores))
+        own.copy_(sample_rows(z, None, u, short, how, scores))
     return tokens
 
 
-def sample_rows(logits: Tensor, uniforms: Tensor, too_short: Tensor, how: Sampling, out: Tensor) -> Tensor:
-    """With z = logits / temperature - max, w = e^z and W = sum(w): log p = z - log W, entropy = log W - sum(w z) / W."""
+def sample_rows(
+    logits: Tensor, bias: Optional[Tensor], uniforms: Tensor, too_short: Tensor, how: Sampling, out: Tensor
+) -> Tensor:
+    """With z = logits / temperature - max, w = e^z and W = sum(w): log p = z - log W, entropy = log W - sum(w z) / W.
+
+    bias [R, V] is added to z before the filters, and changes only the distribution that tokens are drawn from.
+    """
     z = logits / how.temperature
     z.sub_(z.amax(-1, keepdim=True))
     w = torch.exp(z)
     log_total = torch.log(w.sum(-1))
     out[2].copy_(log_total - (w * z).sum(-1) / torch.exp(log_total))
     kept_z, kept_w, log_kept = z, w, log_total
+    if bias is not None:
+        kept_z = z + bias
+        kept_z.sub_(kept_z.amax(-1, keepdim=True))
+        kept_w = torch.exp(kept_z)
+        log_kept = torch.log(kept_w.sum(-1))
     if how.ends.size(0) > 0:
-        forbid(z, too_short, how.ends, -float("inf"))
-        forbid(w, too_short, how.ends, 0.0)
-        log_kept = torch.log(w.sum(-1))
+        forbid(kept_z, too_short, how.ends, -float("inf"))
+        forbid(kept_w, too_short, how.ends, 0.0)
+        log_kept = torch.log(kept_w.sum(-1))
     if how.filtered:
-        kept_z = filter_scores(z, how.filters)
+        kept_z = filter_scores(kept_z, how.filters)
         kept_w = torch.exp(kept_z)
         log_kept = torch.log(kept_w.sum(-1))
     token = kept_z.argmax(-1, keepdim=True) if how.greedy else inverse_cdf(kept_w, uniforms.unsqueeze(1))
-    log_w = z.gather(1, token).squeeze(1)
-    out[0].copy_(log_w - log_kept)
-    out[1].copy_(log_w - log_total)
+    out[0].copy_(kept_z.gather(1, token).squeeze(1) - log_kept)
+    out[1].copy_(z.gather(1, token).squeeze(1) - log_total)
     if how.greedy:
         out[0].zero_()
     return token.squeeze(1)

@@ -18,6 +18,41 @@ public interface DecodingSession extends AutoCloseable {
      */
     record Draw(int[] tokens, float[] logpSampled, float[] logpPolicy, float[] entropy) {}
 
+    /**
+     * Tokens that a slot could sample next.
+     *
+     * @param logp of each token, under the untruncated policy
+     * @param entropy of that distribution, in nats
+     */
+    record Candidates(int[] tokens, float[] logp, float entropy) {}
+
+    /**
+     * A logit bias. It applies after the temperature and before top-k, top-p and min-p, and of a {@link Draw}'s scores
+     * it changes only {@code logpSampled}.
+     *
+     * @param tokens distinct ids
+     * @param shifts finite, in nats, for each token
+     * @param only whether all other tokens are excluded
+     */
+    record Bias(int[] tokens, float[] shifts, boolean only) {
+        /** Changes nothing. */
+        public static final Bias NONE = new Bias(new int[0], new float[0], false);
+
+        /** Validates the lengths. */
+        public Bias {
+            if (tokens.length != shifts.length || (only && tokens.length == 0)) {
+                throw new IllegalArgumentException(
+                        "Invalid bias: %d shifts for %d tokens (must be one each, and allow a token)"
+                                .formatted(shifts.length, tokens.length));
+            }
+        }
+
+        /** Returns the bias that allows only these tokens, in their own proportions. */
+        public static Bias allowing(int... tokens) {
+            return new Bias(tokens, new float[tokens.length], true);
+        }
+    }
+
     /** A computed prompt batch, from which slots are forked. */
     interface Prefix extends AutoCloseable {
         @Override
@@ -59,12 +94,53 @@ public interface DecodingSession extends AutoCloseable {
     }
 
     /**
+     * Copies the sequence in slot {@code from[i]} to slot {@code to[i]}, with its KV cache, so nothing is computed
+     * again. All are read before any is written.
+     *
+     * @param to distinct slots
+     */
+    default void fork(int[] from, int[] to) {
+        throw unsupported("fork");
+    }
+
+    /**
+     * Replaces the token that the last step drew for a slot.
+     *
+     * @throws IllegalStateException if anything but a fork has happened to the slot since that step
+     */
+    default void force(int slot, int token) {
+        throw unsupported("force");
+    }
+
+    /**
+     * Returns candidates for the next token of each slot, without sampling.
+     *
+     * @param top number of the most likely tokens to list first, by falling probability; at most the vocabulary is
+     *     listed
+     * @param named for each slot, tokens to list after those
+     * @param temperature divides the logits; 0 counts as 1
+     */
+    default List<Candidates> peek(int[] slots, int top, List<int[]> named, double temperature) {
+        throw unsupported("peek");
+    }
+
+    private UnsupportedOperationException unsupported(String method) {
+        return new UnsupportedOperationException(
+                "Cannot guide decoding: %s has no %s".formatted(getClass().getName(), method));
+    }
+
+    /**
      * Draws the next token of each live slot and appends it to the slot.
      *
      * @param slots the live slots
      * @param uniforms one uniform draw from [0, 1) for each
      */
     Draw step(int[] slots, float[] uniforms, SamplingSettings settings);
+
+    /** As above, with a bias for each slot. Zero shifts give the same bits as none. */
+    default Draw step(int[] slots, float[] uniforms, SamplingSettings settings, List<Bias> biases) {
+        throw unsupported("biased step");
+    }
 
     @Override
     void close();

@@ -1,14 +1,19 @@
 package org.waggle.executor.engine;
 
+import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.DecodingSession.Bias;
+import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -142,9 +147,7 @@ final class CachedDecoding implements DecodingSession {
                     .formatted(Arrays.toString(slots), tokens.length));
         }
         for (int i = 0; i < slots.length; i++) {
-            if (slots[i] < 0 || slots[i] >= this.slots || table.length(slots[i]) < 1) {
-                throw new IllegalStateException("Invalid slot: " + slots[i] + " (must be occupied)");
-            }
+            requireOccupied(slots[i]);
             if (table.length(slots[i]) + tokens[i].length >= maxLength) {
                 throw RunException.input(
                         "Invalid append: %d tokens after %d (must leave room for a completion in %d)",
@@ -154,12 +157,9 @@ final class CachedDecoding implements DecodingSession {
         }
     }
 
-    /**
-     * Replaces the token that the last step drew for a slot: the next step continues from it.
-     *
-     * @throws IllegalStateException if the slot has drawn nothing since it was seated
-     */
-    void force(int slot, int token) {
+    @Override
+    public void force(int slot, int token) {
+        policy.requireKnown(LongStream.of(token));
         if (table.pending(slot) == SlotTable.NOTHING_TO_FEED) {
             throw new IllegalStateException("Invalid slot: " + slot + " (must have sampled a token to replace)");
         }
@@ -167,11 +167,71 @@ final class CachedDecoding implements DecodingSession {
     }
 
     @Override
+    public void fork(int[] from, int[] to) {
+        if (from.length != to.length
+                || Arrays.stream(to).distinct().count() != to.length
+                || Arrays.stream(to).anyMatch(slot -> slot < 0 || slot >= slots)) {
+            throw new IllegalArgumentException("Invalid slots: %s (must be distinct, one for each of %d sources)"
+                    .formatted(Arrays.toString(to), from.length));
+        }
+        Arrays.stream(from).forEach(this::requireOccupied);
+        int[] copied =
+                IntStream.range(0, from.length).filter(i -> from[i] != to[i]).toArray();
+        if (copied.length > 0) {
+            cache.move(
+                    Padding.pairs(
+                            Arrays.stream(copied).map(i -> table.row(from[i])).toArray(),
+                            Arrays.stream(copied).map(i -> table.row(to[i])).toArray()),
+                    Arrays.stream(from).map(table::length).max().orElseThrow());
+            table.copy(from, to);
+        }
+    }
+
+    private void requireOccupied(int slot) {
+        if (slot < 0 || slot >= slots || table.length(slot) < 1) {
+            throw new IllegalStateException("Invalid slot: " + slot + " (must be occupied)");
+        }
+    }
+
+    @Override
+    public List<Candidates> peek(int[] slots, int top, List<int[]> named, double temperature) {
+        named.forEach(tokens -> policy.requireKnown(Arrays.stream(tokens).asLongStream()));
+        int listed = Math.min(top, policy.shape().vocabulary());
+        SamplingSettings settings = new SamplingSettings(temperature, 0, 1, 0, 1);
+        Candidates[] candidates = new Candidates[slots.length];
+        inParts(slots, (part, scope) -> {
+            PtNDArray logits = step.logits(part.order(scope, new float[slots.length], settings, isIsolated), scope);
+            List<int[]> byRow = part.byRow(named, new int[0]);
+            part.read(
+                    Guidance.candidates(policy, logits, listed, byRow, settings.scoringTemperature(), scope),
+                    candidates);
+        });
+        return List.of(candidates);
+    }
+
+    @Override
     public Draw step(int[] slots, float[] uniforms, SamplingSettings settings) {
+        return step(slots, uniforms, settings, List.of());
+    }
+
+    @Override
+    public Draw step(int[] slots, float[] uniforms, SamplingSettings settings, List<Bias> biases) {
+        biases.forEach(bias -> policy.requireKnown(Arrays.stream(bias.tokens()).asLongStream()));
+        boolean isBiased = biases.stream().anyMatch(bias -> bias.tokens().length > 0);
         Draw draw = new Draw(
                 new int[slots.length], new float[slots.length], new float[slots.length], new float[slots.length]);
+        inParts(slots, (part, scope) -> {
+            DecodingStep.Order order = part.order(scope, uniforms, settings, isIsolated);
+            PtNDArray out = isBiased ? step.run(order, part.byRow(biases, Bias.NONE), scope) : step.run(order, scope);
+            part.read(Tensors.floats(out), draw);
+        });
+        return draw;
+    }
+
+    /** Runs an action for each range of rows that one call of the script computes. */
+    private void inParts(int[] slots, BiConsumer<StepRows, PtNDManager> action) {
         if (slots.length == 0) {
-            return draw;
+            return;
         }
         int rows = gather(slots);
         cache.reserve(table.longest() + 1);
@@ -180,11 +240,10 @@ final class CachedDecoding implements DecodingSession {
             StepRows part = new StepRows(table, first, Math.min(atOnce, rows - first), slots);
             if (!part.isIdle()) {
                 try (PtNDManager scope = policy.scope()) {
-                    part.read(Tensors.floats(step.run(part.order(scope, uniforms, settings, isIsolated), scope)), draw);
+                    action.accept(part, scope);
                 }
             }
         }
-        return draw;
     }
 
     @Override

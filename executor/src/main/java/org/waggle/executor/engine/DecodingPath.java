@@ -51,4 +51,9 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      *     captured
      */
     long step(TorchArguments arguments, PtNDArray graphBuffer);
+
+    /**
+     * Feeds as {@link #step} does, given its {@link #stepArguments} and the feed; returns logits [rows, vocabulary].
+     */
+    PtNDArray logits(TorchArguments arguments, PtNDManager owner);
 }

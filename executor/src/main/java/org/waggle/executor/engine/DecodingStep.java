@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.spi.DecodingSession.Bias;
 
 /**
  * Feeds and draws a token for each row of a session, in one call of the script.
@@ -90,16 +91,40 @@ final class DecodingStep implements AutoCloseable {
         return out;
     }
 
+    /** Feeds a step's tokens without sampling, and returns the logits, [rows, vocabulary]. */
+    PtNDArray logits(Order order, PtNDManager scope) {
+        try (TorchArguments arguments = feeding(order, scope)) {
+            return policy.decoding().logits(arguments.tensor(order.feed()), scope);
+        }
+    }
+
+    /** Runs a step with a bias for each row, [rows]; returns what {@link #run} does. It is never a CUDA graph. */
+    PtNDArray run(Order order, List<Bias> biases, PtNDManager scope) {
+        PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
+        try (TorchArguments arguments = new TorchArguments()) {
+            Guidance.addBiases(biases, arguments.tensor(logits(order, scope)), scope);
+            policy.decode("biased_step", sampling(order, arguments, out, scope));
+        }
+        return out;
+    }
+
     private long call(Order order, PtNDArray out, PtNDArray places, PtNDManager scope) {
-        DecodingPath path = policy.decoding();
+        try (TorchArguments arguments = feeding(order, scope)) {
+            return policy.decoding().step(sampling(order, arguments, out, scope), places);
+        }
+    }
+
+    private TorchArguments feeding(Order order, PtNDManager scope) {
         int used = order.used() > 0 ? Padding.cache(order.used()) : 0;
         PtNDArray runs = Tensors.longs(scope, order.runs(), 2, order.runs().length / 2);
         List<PtNDArray> entries = cache.entriesFrom(order.firstRow(), scope);
-        try (TorchArguments arguments = path.stepArguments(weights, entries, cache.form(), used, runs)) {
-            arguments.tensor(order.early() ? ends : none);
-            TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
-            return path.step(arguments.tensor(order.feed()).tensor(out), places);
-        }
+        return policy.decoding().stepArguments(weights, entries, cache.form(), used, runs);
+    }
+
+    private TorchArguments sampling(Order order, TorchArguments arguments, PtNDArray out, PtNDManager scope) {
+        arguments.tensor(order.early() ? ends : none);
+        TokenFilter.of(order.settings(), policy.shape().vocabulary()).addTo(arguments, scope);
+        return arguments.tensor(order.feed()).tensor(out);
     }
 
     private PtNDArray places(int rows) {

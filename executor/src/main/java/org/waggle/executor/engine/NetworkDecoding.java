@@ -66,6 +66,13 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
         return NO_GRAPH;
     }
 
+    @Override
+    public PtNDArray logits(TorchArguments arguments, PtNDManager owner) {
+        return policy.script()
+                .tensors(threads(), "next_logits", arguments, owner)
+                .get(0);
+    }
+
     private Map<String, PtNDArray> withRole(Role role) {
         Set<String> names = policy.layout().parameters().stream()
                 .filter(parameter -> parameter.role() == role)

@@ -3,6 +3,7 @@ package org.waggle.executor.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What each slot of a session holds, and in which row of the cache it lies. Rows are exchanged so that the slots that
@@ -73,6 +74,14 @@ final class SlotTable {
 
     void replace(int slot, int token) {
         pending[slot] = token;
+    }
+
+    /** Copies what each slot of {@code from} holds to the slot of {@code to} at the same index, all at once. */
+    void copy(int[] from, int[] to) {
+        for (int[] bySlot : List.of(prompts, lengths, pending)) {
+            int[] before = bySlot.clone();
+            IntStream.range(0, from.length).forEach(i -> bySlot[to[i]] = before[from[i]]);
+        }
     }
 
     /** The longest sequence of any slot. */

@@ -3,9 +3,13 @@ package org.waggle.executor.engine;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import java.nio.FloatBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.common.spi.DecodingSession.Draw;
 
 /** Consecutive rows of the cache that one call of the script steps: it writes their input and reads their output. */
@@ -72,6 +76,21 @@ final class StepRows {
             draw.logpPolicy()[i] = out.get(2 * rows + row);
             draw.entropy()[i] = out.get(3 * rows + row);
             table.append(slots[i], draw.tokens()[i]);
+        }
+    }
+
+    /** Returns a value for each of these rows, given one for each of the slots. */
+    <T> List<T> byRow(List<T> bySlot, T idle) {
+        List<T> values = new ArrayList<>(Collections.nCopies(rows, idle));
+        IntStream.of(own).forEach(i -> values.set(row(i), bySlot.get(i)));
+        return values;
+    }
+
+    /** Copies the candidates of these rows to their slots' indices, and records that the slots were fed. */
+    void read(List<Candidates> byRow, Candidates[] bySlot) {
+        for (int i : own) {
+            bySlot[i] = byRow.get(row(i));
+            table.replace(slots[i], SlotTable.NOTHING_TO_FEED);
         }
     }
 

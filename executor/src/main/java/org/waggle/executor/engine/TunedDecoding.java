@@ -66,6 +66,11 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
         }
     }
 
+    @Override
+    public PtNDArray logits(TorchArguments arguments, PtNDManager owner) {
+        return policy.decoded("next_logits", arguments, owner).get(0);
+    }
+
     private TorchArguments model(TorchArguments arguments, IValue weights) {
         return arguments
                 .shared(weights)
