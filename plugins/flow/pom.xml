@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-search</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>

@@ -86,6 +86,23 @@ def test_a_saved_model_is_a_hugging_face_folder_with_its_params(fitted, chats, t
         loaded.metrics.count()
 
 
+def test_a_table_is_answered_by_search_or_with_labels(fitted, chats):
+    def fits(completions, target_length, **kwargs):
+        return [-abs(len(c[0]["content"]) - 2 * n) for c, n in zip(completions, target_length, strict=True)]
+
+    def answers(table, **keys):
+        return [row.prediction for row in fitted.stages[0].transform(table, **keys).collect()]
+
+    searched = answers(chats, sampler={"type": "best-of-n", "n": 8}, reward=fits)
+    errors = [(abs(len(best) - 6), abs(len(first) - 6)) for best, first in zip(searched, answers(chats), strict=True)]
+
+    assert all(best <= first for best, first in errors)
+    assert any(best < first for best, first in errors)
+    assert set(answers(chats, labels=["12", "1", "no"])) <= {"12", "1", "no"}
+    with pytest.raises(waggle.Error, match="Missing value: reward"):
+        answers(chats, sampler="best-of-n")
+
+
 def test_saving_to_the_run_folder_suggests_a_folder_that_keeps_the_run(fitted):
     model = fitted.stages[0]
     with pytest.raises(waggle.Error, match=r"it holds a run.*such as .*/run/final\)"):

@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import re
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +18,7 @@ from pyspark.sql import DataFrame, SparkSession
 from waggle._environments import Environment, Factory, Tools, checked_factory, checked_keys, checked_tools, with_prompts
 from waggle._jvm import JavaObject, is_running, java, translated
 from waggle._params import ArgumentError, AssignableParams, PathLike, param
+from waggle._search import Sampler, reward_spec, sampler_spec
 from waggle._tables import any_session, data_frame
 from waggle.errors import Error
 
@@ -38,6 +39,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     topK = param("topK", "Sample from the k most likely tokens; 0 disables it.", TypeConverters.toInt)
     minP = param("minP", "Min-p sampling threshold; 0 disables it.", TypeConverters.toFloat)
     maxTokens = param("maxTokens", "Maximum completion length in tokens.", TypeConverters.toInt)
+    sampler = param("sampler", "A sampler as YAML, such as majority-vote; empty for plain sampling.", TypeConverters.toString)
     seed = param("seed", "Random seed.", TypeConverters.toInt)
 
     def __init__(self, path: PathLike) -> None:
@@ -124,6 +126,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         max_tokens: int | None = None,
         max_completion_length: int | None = None,
         seed: int | None = None,
+        sampler: Sampler | None = None,
+        reward: object = None,
+        labels: Sequence[str] | None = None,
         tools: Tools | None = None,
         environment_factory: Factory | None = None,
         environment: PathLike | Mapping[str, Any] | None = None,
@@ -146,6 +151,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             temperature, top_p, top_k, min_p: Sampling settings; the default temperature of 0 is greedy decoding.
             max_tokens, max_completion_length: Maximum completion length; 256 by default, or 1024 for an episode.
             seed: Random seed; 1 by default.
+            sampler: A sampler's name or keys, such as {"type": "best-of-n", "n": 8}. Its default temperature is 1.
+            reward: What the sampler optimizes, as for training: a function, a reward model, a name, keys, or a list of these.
+            labels: The only completions allowed. Without a sampler, beam search finds the most likely one.
             tools, environment_factory, max_tool_calling_iterations: As for training.
             environment: As for training, or a run folder, whose stored code then runs, or "none" for single turns.
             episodes: Limits for the given tools or environment, such as {"max_turns": 20}.
@@ -168,6 +176,8 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 with_prompts(rows) if not question and (self._needs_no_prompts or environment_factory) else rows,
                 params,
                 given.spec(rows.sparkSession, episodes or {}, Path(scratch)) if given or episodes else None,
+                reward_spec(rows.sparkSession, reward, Path(scratch)),
+                sampler=sampler_spec(rows.sparkSession, sampler, labels),
                 inputCol=question,
                 outputCol=answer,
                 temperature=temperature,
@@ -183,7 +193,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         return self._transform(data_frame(table), None, "", inputCol=question, replyCol=reply, outputCol=score)
 
     def _transform(
-        self, dataset: DataFrame, params: ParamMap | None = None, environment: str | None = None, **values: Any
+        self, dataset: DataFrame, params: ParamMap | None = None, environment: str | None = None, reward: str = "", **values: Any
     ) -> DataFrame:
         spark = dataset.sparkSession
         opened = self.open(spark)
@@ -191,7 +201,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             stage = self.copy(params).setParams(**values)._to_java()
             if environment is None:
                 environment = "" if stage.getOrDefault(stage.replyCol()) else self._trained_environment(spark)
-            return DataFrame(stage.setEnvironment(environment).transformWith(opened, dataset._jdf), spark)
+            return DataFrame(stage.setEnvironment(environment).setReward(reward).transformWith(opened, dataset._jdf), spark)
 
     def _trained_environment(self, spark: SparkSession) -> str:
         """Returns the folder of the run that this process trained, if it has an environment."""

@@ -32,7 +32,7 @@ def test_diffusers_draws_the_same_digit_from_the_export(waggle, bridge, tmp_path
 
 
 def test_steering_counts_its_cost(waggle, tmp_path):
-    short = STEERING.replace("fk-steering", "'{type: fk-steering, steps: 2, particles: 2, every: 1}'")
+    short = STEERING.replace("fk-steering", "'{type: fk-steering, particles: 2, every: 1}' --max-tokens 2")
     (line,) = from_jsonl(waggle(*arguments(short, tmp_path)))
 
     assert (line["cost/denoiser_calls"], line["cost/reward_calls"]) == (4, 4)

@@ -87,3 +87,14 @@ eef-explore:
 eef:
   <<: *episodes
   before: [{type: eef-explore}]
+
+vas:
+  recipe: {models: {policy: MODEL, scorer: MODEL}}
+  before: [{type: sample, model: policy}]
+  keys: {model: scorer}
+rere:
+  keys: {allocator: 4, sampler: {labels: ["1", "2", "3", "4", "5"]}}
+econ-prover-switch:
+  before: [{type: sample, sampler: {type: econ-prover, prefixes: ["1", "2 "], shown: true}}]
+econ-prover-heads:
+  before: [{type: sample}]

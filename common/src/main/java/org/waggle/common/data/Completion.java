@@ -119,7 +119,7 @@ public record Completion(
     }
 
     /** Returns this completion with untrained tokens in front of it. */
-    Completion after(int[] prefix) {
+    public Completion after(int[] prefix) {
         int[] all = IntStream.concat(IntStream.of(prefix), IntStream.of(tokens)).toArray();
         TokenTrace longer = TokenTrace.concat(List.of(TokenTrace.untrained(prefix.length), trace));
         if (trace.values().length > 0) {

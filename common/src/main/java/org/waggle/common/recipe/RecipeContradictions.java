@@ -2,6 +2,8 @@ package org.waggle.common.recipe;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Sampler;
 
 /** Finds the keys of a recipe that contradict each other. */
 record RecipeContradictions(Recipe recipe) {
@@ -53,11 +55,31 @@ record RecipeContradictions(Recipe recipe) {
             if (!objection.isEmpty()) {
                 found.add("Invalid evaluators.%s: %s".formatted(key, objection));
             }
+            evaluator.search().ifPresent(sampler -> found.addAll(ofSearch("evaluators." + key, evaluator, sampler)));
         });
         String best = recipe.checkpoints().best();
         if (!best.isEmpty() && !recipe.measured().contains(best)) {
             found.add("Invalid checkpoints.best: %s (must be empty or one of %s)".formatted(best, recipe.measured()));
         }
         return found;
+    }
+
+    private List<String> ofSearch(String key, Evaluator evaluator, Sampler sampler) {
+        if (recipe.hasEnvironment()) {
+            return List.of("Invalid %s: its sampler samples single turns (use another evaluator with an environment)"
+                    .formatted(key));
+        }
+        // The sum of all rewards would let the search see the ground truth.
+        if (sampler.usesRewards()
+                && sampler.rewardChannel().isEmpty()
+                && recipe.rewards().size() > 1) {
+            return List.of("Missing value: %s.sampler.channel (must be the reward that guides the search, one of %s)"
+                    .formatted(key, recipe.rewards().keySet()));
+        }
+        return new SamplerFit(
+                        recipe.engine().slots(),
+                        evaluator.samples(),
+                        recipe.rewards().keySet())
+                .contradictions(key + ".sampler", sampler);
     }
 }

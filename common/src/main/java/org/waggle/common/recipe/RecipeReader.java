@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
@@ -15,6 +16,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Json;
 
 /**
  * Reads a recipe, strictly: what it doesn't understand wholly it refuses, with one message that says file, line, path,
@@ -146,6 +148,11 @@ public final class RecipeReader {
     }
 
     private YamlNode overridden(String source, YamlNode root, List<String> overrides) {
+        if (JobRecipes.isJob(root)) {
+            throw RunException.input(
+                    "Cannot use %s here: it has a job, not a model (use train or check, or compare it with other jobs)",
+                    source);
+        }
         boolean isShort = defaults != null;
         if (isShort) {
             ShortForms.writeOut(source, root);
@@ -220,9 +227,19 @@ public final class RecipeReader {
      * Reads a sampler: its name, or a map with its type and keys.
      *
      * @param source name of the text, for messages
+     * @param settings replace the defaults of its {@code settings}
      */
-    public Sampler sampler(String source, String yamlText) {
-        return (Sampler) records.read(Sampler.class, complete(Sampler.class, parsed(source, yamlText)), "");
+    public Sampler sampler(String source, String yamlText, SamplingSettings settings) {
+        YamlNode root = complete(Sampler.class, parsed(source, yamlText));
+        if (YamlPath.child(root, "settings").orElse(null) instanceof YamlNode.Mapping own) {
+            YamlNode given =
+                    parsed(source, Json.tree(RecipeWriter.settings(settings)).toString());
+            own.values()
+                    .replaceAll((key, value) -> value.place().equals("default of " + key)
+                            ? YamlPath.child(given, key).orElseThrow()
+                            : value);
+        }
+        return (Sampler) records.read(Sampler.class, root, "");
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.waggle.common.spi;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.waggle.common.data.Attachment;
@@ -19,6 +20,11 @@ public interface Evaluator extends Component {
 
     /** How to draw them. */
     SamplingSettings sampling();
+
+    /** Returns a sampler whose settings are {@link #sampling}, unless completions are sampled plainly. */
+    default Optional<Sampler> search() {
+        return Optional.empty();
+    }
 
     /**
      * What the policy is asked for a held-out problem: the problem as it is, unless an evaluator asks something else.

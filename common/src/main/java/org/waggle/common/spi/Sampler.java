@@ -24,6 +24,21 @@ public interface Sampler extends Component {
     /** A reward channel with its weight in the composed reward. */
     record WeightedReward(String name, Reward reward, double weight) {}
 
+    /** Encodes the text that a sampler forces on a language model. */
+    interface TextFormat {
+        /** Returns the tokens of a text at the start of a problem's completion. */
+        int[] opening(Problem problem, String text);
+
+        /** Returns the tokens that end a completion. */
+        int[] ends();
+
+        /**
+         * Returns the tokens between a completion, without its end token, and the reply to a further message. In a chat
+         * they are a user turn; otherwise just the message.
+         */
+        int[] followUp(Problem problem, String message);
+    }
+
     /** What a sampler works with. Made by Waggle only, so that it can grow. */
     interface Rollout {
         /** What is wanted. */
@@ -37,12 +52,19 @@ public interface Sampler extends Component {
             throw new UnsupportedOperationException("This rollout has no generator");
         }
 
+        /** Returns how text is encoded for the policy. */
+        default TextFormat text() {
+            throw new UnsupportedOperationException("This rollout has no tokenizer");
+        }
+
         /**
-         * Scores candidates with the phase's rewards and composer. Only for a sampler that {@link Sampler#usesRewards}.
+         * Scores candidates in one batch, with the {@link Sampler#rewardChannel}. Only for a sampler that
+         * {@link Sampler#usesRewards}.
          *
          * @param request index of their request
          * @param candidates at least one, with distinct sample indices; they need not be finished
-         * @return [candidates]; NaN where a reward failed and {@code failed-rewards} is {@code drop}
+         * @return [candidates], finite: one that {@code failed-rewards} would drop has the lowest score of the others,
+         *     or 0
          */
         default double[] score(int request, List<Completion> candidates) {
             throw new UnsupportedOperationException("This rollout has no rewards");
@@ -94,6 +116,31 @@ public interface Sampler extends Component {
 
     /** Returns true if it calls rewards while it samples, or depends on the training step. */
     default boolean usesRewards() {
+        return false;
+    }
+
+    /** Returns the name of the one reward that it calls; empty for the composed reward. */
+    default String rewardChannel() {
+        return "";
+    }
+
+    /** Returns how many decoding slots one of its searches holds at once. */
+    default int slotsNeeded() {
+        return 1;
+    }
+
+    /** Returns a bound on the tokens that it forces into a sequence, beyond the prompt and {@code max-tokens}. */
+    default int reservedTokens() {
+        return 0;
+    }
+
+    /** Returns the largest group that it can fill. */
+    default int maxSamples() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns true if it selects or steers completions, so that they do not follow the policy's distribution. */
+    default boolean isGuided() {
         return false;
     }
 }

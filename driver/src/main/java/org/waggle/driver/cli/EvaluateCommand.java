@@ -26,6 +26,7 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -104,22 +105,9 @@ final class EvaluateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (task.environment().isGiven() && (judge.isGiven() || !task.isGiven())) {
-            throw RunException.input(
-                    "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
-                            + " environment; change that with --set environment=SPEC)");
-        }
+        requireTaskForItsOptions();
         if (judge.isGiven()) {
-            judge.check(command);
-            ModelSpec counted = model == null ? null : opened(model).spec();
-            JudgeEvaluation evaluation =
-                    new JudgeEvaluation(task, new Seed(recipes.seed().orElse(0)), counted);
-            try (LazySpark lazy = spark.lazily("evaluate")) {
-                System.out.print(judge.ranked()
-                        .map(file -> evaluation.ranked(file, judge.threshold(command, task.threshold())))
-                        .orElseGet(() -> evaluation.fooled(new TaskFiles(lazy))));
-            }
-            return 0;
+            return measureReward();
         }
         String source = source();
         if (task.isGiven()) {
@@ -141,6 +129,20 @@ final class EvaluateCommand implements Callable<Integer> {
         return 0;
     }
 
+    private int measureReward() {
+        judge.check(command);
+        ModelSpec counted = model == null ? null : opened(model).spec();
+        JudgeEvaluation evaluation =
+                new JudgeEvaluation(task, new Seed(recipes.seed().orElse(0)), counted);
+        try (LazySpark lazy = spark.lazily("evaluate")) {
+            System.out.print(judge.ranked()
+                    .map(file -> evaluation.ranked(
+                            file, judge.threshold(command, task.threshold()), judge.comparesFilters()))
+                    .orElseGet(() -> evaluation.fooled(new TaskFiles(lazy))));
+        }
+        return 0;
+    }
+
     private Recipe judged(String source, RunFolders folders, Recipe read) {
         return recipe == null && folders.isRun(source)
                 ? Evaluation.ofRun(
@@ -148,6 +150,20 @@ final class EvaluateCommand implements Callable<Integer> {
                         new CheckpointStore(
                                 folders.storage(), folders.open(source).checkpoints())::folder)
                 : read;
+    }
+
+    private void requireTaskForItsOptions() {
+        if (task.environment().isGiven() && (judge.isGiven() || !task.isGiven())) {
+            throw RunException.input(
+                    "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
+                            + " environment; change that with --set environment=SPEC)");
+        }
+        if (task.hasSampler()
+                && (judge.isGiven() || !task.isGiven() || task.environment().isGiven())) {
+            throw RunException.input(
+                    "Invalid --sampler: it needs a model and --task, without --environment (in a recipe, use an"
+                            + " evaluator of type search)");
+        }
     }
 
     private String source() {
@@ -184,8 +200,10 @@ final class EvaluateCommand implements Callable<Integer> {
         Seed seed = new Seed(recipes.seed().orElse(0));
         try (Generator local = Generator.open(opened, spark.gpu(), ModelOptions::printHint)) {
             Together evaluator = task.evaluator(spec, local, seed);
+            Optional<SamplerRunner> search =
+                    task.sampler(spark.surroundings(), opened.spec(), evaluator.sampling(), seed);
             SortedMap<String, Measurement> measured = new TaskEvaluation(
-                            spec, evaluator, seed, task.timeout(), episodes)
+                            spec, evaluator, seed, task.timeout(), episodes, search)
                     .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));
             System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         }

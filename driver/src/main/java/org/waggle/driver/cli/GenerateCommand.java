@@ -2,18 +2,22 @@ package org.waggle.driver.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.report.TranscriptLine;
 import org.waggle.driver.run.EnvironmentSpec;
@@ -21,6 +25,7 @@ import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
@@ -43,6 +48,7 @@ import picocli.CommandLine.Parameters;
             "  waggle generate runs/arithmetic-grpo \"47+85=\" \"12+9=\" --temperature 0",
             "  waggle generate --model path/to/model --chat \"What is 12 + 30?\"",
             "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\"",
+            "  waggle generate runs/arithmetic-grpo \"47+85=\" --sampler majority-vote",
             "  waggle generate google/ddpm-cifar10-32 --temperature 0 --out images"
         })
 final class GenerateCommand implements Callable<Integer> {
@@ -90,6 +96,9 @@ final class GenerateCommand implements Callable<Integer> {
     private GenerationOptions sampling = new GenerationOptions();
 
     @Mixin
+    private SamplerOptions search = new SamplerOptions();
+
+    @Mixin
     private OutputOptions outputs = new OutputOptions();
 
     @Mixin
@@ -123,9 +132,13 @@ final class GenerateCommand implements Callable<Integer> {
             return 0;
         }
         try (Generator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
-            SamplingSettings settings = sampling.settings(open.generation(), open.room(problems), 0);
+            SamplingSettings settings =
+                    sampling.settings(open.generation(), open.room(problems), search.areGiven() ? 1 : 0);
             Seed draws = new Seed(seed).at("generate");
-            if (problems.size() * samples == 1) {
+            if (search.areGiven()) {
+                printSearched(open.search(
+                        problems, samples, draws, search.read(open.policy().spec(), settings, samples, draws)));
+            } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {
                 print(problems, open.complete(problems, samples, settings, draws));
@@ -145,7 +158,13 @@ final class GenerateCommand implements Callable<Integer> {
         Check.that(samples >= 1, "--samples", samples, "must be >= 1");
         List<Problem> problems = texts().isEmpty() ? List.of(new Problem("", "", "", Map.of())) : problems();
         Seed draws = new Seed(seed).at("generate");
-        OutputFiles files = outputs.files(shape, sampling.ofSteps(shape.usualSteps()), sampling.areSet(), draws);
+        SamplerRunner runner = search.read(saved.spec(), sampling.ofSteps(shape.usualSteps()), samples, draws);
+        if (sampling.areSet()
+                && Components.find(runner.sampler(), SamplingSettings.class).isEmpty()) {
+            throw RunException.input(
+                    "Invalid --sampler: it takes no sampling options (set its keys, such as '{type: sde, steps: 10}')");
+        }
+        OutputFiles files = outputs.files(shape, runner);
         saved.model().hints().forEach(ModelOptions::printHint);
         try (OpenPolicy open =
                 saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
@@ -159,6 +178,11 @@ final class GenerateCommand implements Callable<Integer> {
     }
 
     private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named) {
+        if (search.areGiven()) {
+            throw RunException.input(
+                    "Invalid --environment: cannot be combined with --sampler or --reward (episodes are sampled"
+                            + " plainly)");
+        }
         EpisodeRunner.requireChatTemplate(saved.spec());
         try (LazySpark spark = new SparkOptions().lazily("generate");
                 Generator open = open(saved.chat(system, Map.of()))) {
@@ -213,6 +237,15 @@ final class GenerateCommand implements Callable<Integer> {
                 System.out.println(shownBefore(problems.get(i)) + completion.text());
             }
         }
+    }
+
+    private void printSearched(List<Group> groups) {
+        print(
+                groups.stream().map(Group::problem).toList(),
+                groups.stream().map(Group::completions).toList());
+        LoggedMetrics.concat(groups.stream().map(LoggedMetrics::of))
+                .means()
+                .forEach((name, mean) -> System.err.printf(Locale.ROOT, "%s per completion: %.1f%n", name, mean));
     }
 
     /** Prints all episodes before it reports the first that failed. */

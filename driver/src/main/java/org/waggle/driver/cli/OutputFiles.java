@@ -16,23 +16,19 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.rollout.CandidateScorer;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.PromptRoom;
-import org.waggle.executor.rollout.SingleTurns;
 
 /**
  * Generates outputs into a folder, one file each, and lists them in the layout of a Hugging Face image folder.
  *
  * @param index the file with a line of JSON for each output; the others lie beside it
- * @param scorer empty if there is no reward
  */
-record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<CandidateScorer> scorer) {
+record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
     private static final int SLOTS = 16;
 
     /**
@@ -40,17 +36,16 @@ record OutputFiles(Storage storage, Path index, Sampler sampler, Optional<Candid
      * work.
      */
     void write(OpenPolicy policy, List<Problem> problems, int samples, Seed seed) {
-        Guarded<Sampler> guarded = new Guarded<>("sampler", sampler, Integer.MAX_VALUE);
-        GroupSampling sampling = new GroupSampling(new SingleTurns(guarded), SLOTS, scorer);
+        GroupSampling sampling = runner.sampling(SLOTS);
         List<String> lines = new ArrayList<>();
         storage.makeFolder(index.getParent());
         for (int i = 0; i < problems.size(); i++) {
             Problem problem = problems.get(i);
-            int[] prompt = new PromptRoom(policy.spec(), sampler.settings()).tokens(policy.prompts(), problem);
+            int[] prompt = new PromptRoom(policy.spec(), runner.sampler().settings()).tokens(policy.prompts(), problem);
             Request request = new Request(problem, prompt, 0, samples, seed.at(i), 0);
             Group group = sampling.run(policy, 0, List.of(new GroupId(1, 0, i)), List.of(request))
                     .get(0);
-            Optional<ScoredGroup> scored = scorer.map(worker -> requireAnyReward(worker.score(group)));
+            Optional<ScoredGroup> scored = runner.rewards().map(worker -> requireAnyReward(worker.score(group)));
             for (int place = 0; place < group.size(); place++) {
                 ObjectNode line = written(group, place, lines.size());
                 if (scored.isPresent()) {

@@ -16,12 +16,16 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.SamplerSpec;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.SamplerRunner;
+import org.waggle.executor.policy.ModelSpec;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -101,6 +105,20 @@ final class TaskOptions {
     @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
+    @Option(
+            names = "--sampler",
+            paramLabel = "SPEC",
+            description =
+                    "A sampler as in a recipe, such as best-of-n. Each of --samples is then one search, and its cost"
+                            + " is reported.")
+    private @Nullable String sampler;
+
+    @Option(
+            names = "--sampler-reward",
+            paramLabel = "SPEC",
+            description = "The reward that the sampler optimizes, such as a reward model.")
+    private String samplerReward = "";
+
     @Mixin
     private GenerationOptions sampling = new GenerationOptions();
 
@@ -121,6 +139,17 @@ final class TaskOptions {
             EpisodeRunner.requireChatTemplate(model.spec());
         }
         return chat || environment.isGiven() ? model.chat(system, Map.of()) : model.plain();
+    }
+
+    boolean hasSampler() {
+        return sampler != null || !samplerReward.isEmpty();
+    }
+
+    /** Reads the sampler, if there is one; see {@link SamplerSpec#read}. */
+    Optional<SamplerRunner> sampler(RunSurroundings around, ModelSpec model, SamplingSettings settings, Seed seed) {
+        SamplerSpec spec =
+                new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--sampler-reward", samplerReward);
+        return hasSampler() ? Optional.of(spec.read(around, model, settings, samples, seed)) : Optional.empty();
     }
 
     boolean json() {

@@ -19,12 +19,13 @@ import org.waggle.executor.evaluator.AskedTask;
 import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.GroupSampler;
+import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
-import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
@@ -37,9 +38,15 @@ import org.waggle.executor.score.EvaluationWorker;
  * @param seed of problems and draws
  * @param judgeSeconds seconds that a reward may take for a problem's completions
  * @param episodes empty for single turns
+ * @param search empty for plain sampling
  */
 public record TaskEvaluation(
-        TaskRecipe recipe, Together evaluator, Seed seed, int judgeSeconds, Optional<EpisodeRunner> episodes) {
+        TaskRecipe recipe,
+        Together evaluator,
+        Seed seed,
+        int judgeSeconds,
+        Optional<EpisodeRunner> episodes,
+        Optional<SamplerRunner> search) {
     private static final int TIMEOUT_SECONDS = 60;
     private static final int SLOTS = 32;
     private static final int AT_ONCE = 32;
@@ -82,16 +89,18 @@ public record TaskEvaluation(
     }
 
     private RolloutWorker roller(ModelSpec model) {
+        GroupSampling single = search.orElseGet(() -> new SamplerRunner(new PlainSampler(evaluator.sampling()), null))
+                .sampling(SLOTS);
         GroupSampler sampler = episodes.map(runner -> runner.sampler(model, evaluator.sampling()))
-                .orElseGet(() -> new SingleTurns(
-                        new Guarded<>("sampler", new PlainSampler(evaluator.sampling()), TIMEOUT_SECONDS)));
+                .orElse(single.sampler());
         return new RolloutWorker(
                 Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new AskedTask(recipe.task(), evaluator)),
                 split(recipe),
                 sampler,
                 seed,
                 seed.at("evaluation"),
-                SLOTS);
+                single.slots(),
+                single.scorer().orElse(null));
     }
 
     private EvaluationWorker judge() {

@@ -19,6 +19,7 @@ import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
@@ -86,7 +87,11 @@ public final class DataCheck implements AutoCloseable {
                 });
             }
         }
-        Stream.of(PromptDay.told(opened, models), EvaluationStage.fewer(opened), RewardHacking.hint(opened))
+        Stream.of(
+                        PromptDay.told(opened, models),
+                        EvaluationStage.fewer(opened),
+                        RewardHacking.hint(opened),
+                        GuidedTraining.hint(opened))
                 .filter(hint -> !hint.isEmpty())
                 .forEach(hint -> log.accept("hint: " + hint));
         return all;

@@ -76,7 +76,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         return spec.matches("[a-z][a-z0-9+.-]*:/.*|[^{:\\n]+");
     }
 
-    private static String text(Storage storage, String file) {
+    static String text(Storage storage, String file) {
         Path path = storage.qualified(file);
         if (!storage.exists(path)) {
             throw RunException.input("Cannot read %s: there is no such file", file);

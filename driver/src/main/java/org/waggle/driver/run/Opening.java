@@ -14,6 +14,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.phase.ServerLimits;
@@ -40,6 +41,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         showExamples(session, finished);
         hint(ServerLimits.slotsHint(session.context()));
         hint(RewardHacking.hint(session.context().recipe()));
+        hint(GuidedTraining.hint(session.context().recipe()));
         SkippedRewards.hints(session.context().recipe()).forEach(this::hint);
         new StoredCode(storage, folder).hints(recipe).forEach(this::hint);
         hint(PromptDay.told(session.context().recipe(), session.models()));

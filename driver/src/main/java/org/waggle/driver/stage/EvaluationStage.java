@@ -17,6 +17,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.spark.Message;
 import org.waggle.driver.state.Policies;
@@ -30,6 +31,7 @@ import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
+import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
@@ -90,20 +92,22 @@ public final class EvaluationStage {
         int timeout = context.engine().componentTimeoutSeconds();
         SortedMap<String, Reward> rewards = context.code().evaluation(context.recipe(), step);
         Set<String> columns = context.recipe().task().optionalColumns();
-        RolloutWorker roller = new RolloutWorker(
-                context.task().with(new AskedTask(context.recipe().task(), evaluator)),
-                Split.HELD_OUT,
-                context.sampler(
-                        new Guarded<>("sampler of evaluator " + name, new PlainSampler(evaluator.sampling()), timeout),
-                        environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
-                context.seed(),
-                seed,
-                context.engine().slots());
         ChannelWorker channels = new ChannelWorker(
                 rewards,
                 timeout,
                 context.recipe().failedRewards(),
                 StepContext.single(seed).with(columns));
+        Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
+        RolloutWorker roller = new RolloutWorker(
+                context.task().with(new AskedTask(context.recipe().task(), evaluator)),
+                Split.HELD_OUT,
+                context.sampler(
+                        new Guarded<>("sampler of evaluator " + name, sampler, timeout),
+                        environment -> PythonEnvironment.withRewards(environment, rewards, columns)),
+                context.seed(),
+                seed,
+                context.engine().slots(),
+                sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
         return fold(
                 rolloutStage.run(
                         context.each(node -> roller),

@@ -25,14 +25,17 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.source.TypedRow;
+import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.SamplerSpec;
 import org.waggle.driver.spark.HubShipping;
 import org.waggle.driver.spark.Message;
 import org.waggle.driver.spark.Versions;
@@ -40,9 +43,11 @@ import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.reward.judge.LoadedModel;
 import org.waggle.executor.task.RolloutTurns;
 import org.waggle.executor.task.RowTask;
 
@@ -135,6 +140,47 @@ public record TableModel(String key, InferenceModel model) {
             Dataset<Row> table, String input, String output, SamplingSettings settings, long seed, String environment) {
         EpisodeRunner runner = runner(table.sparkSession().sparkContext(), environment);
         runner.validate(model.spec(), settings);
+        Inputs inputs = withProblems(
+                table,
+                input,
+                settings,
+                seed,
+                Needs.NONE.with(runner.environment().component()));
+        return mapped(
+                        table,
+                        inputs.columns(),
+                        TableColumns.of(table).withEpisode(output, DataTypes.StringType),
+                        new EpisodeAnswers(inputs.requests(), runner))
+                .withColumn(output + EPISODE, functions.from_json(column(output + EPISODE), transcript()));
+    }
+
+    /**
+     * As {@link #answered}, with a sampler. Its rewards receive the row's columns, as in training.
+     *
+     * @param settings fill in those of the sampler
+     * @throws RunException as {@link #answered} and {@link SamplerSpec#read} do
+     */
+    public Dataset<Row> searched(
+            Dataset<Row> table, String input, String output, SamplingSettings settings, long seed, SamplerSpec spec) {
+        JavaSparkContext spark =
+                JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        SamplerRunner runner =
+                spec.read(new RunSurroundings(storage, spark.getConf()), model.spec(), settings, 1, new Seed(seed));
+        LoadedModel.of(runner.channels()).forEach(loaded -> HubShipping.ship(spark, loaded.validated(storage)));
+        Inputs inputs =
+                withProblems(table, input, runner.sampler().settings(), seed, Needs.NONE.with(runner.channels()));
+        return mapped(
+                table,
+                inputs.columns(),
+                TableColumns.of(table).withOutput(output, DataTypes.StringType),
+                new SearchedAnswers(inputs.requests(), runner.withCode()));
+    }
+
+    private record Inputs(List<Column> columns, WholeRows requests) {}
+
+    /** Returns the inputs of work that reads a row's answer and other values besides its prompt. */
+    private Inputs withProblems(Dataset<Row> table, String input, SamplingSettings settings, long seed, Needs needs) {
         TableColumns columns = TableColumns.of(table);
         Resolved prompt = columns.input(input);
         Map<String, Resolved> parts = parts(columns);
@@ -142,16 +188,12 @@ public record TableModel(String key, InferenceModel model) {
         List<Column> read = inputs(
                 columns,
                 Stream.concat(Stream.of(prompt), parts.values().stream()).toList());
-        if (runner.environment().component().takesSourceColumns()) {
+        WholeRows requests = new WholeRows(
+                new Answers(prompts(prompt, parts), settings, seed), needs, TypedRow.schema(table.schema()));
+        if (requests.areNeeded()) {
             read.add(TypedRow.column(table.schema()));
         }
-        Answers single = new Answers(prompts(prompt, parts), settings, seed);
-        return mapped(
-                        table,
-                        read,
-                        columns.withEpisode(output, DataTypes.StringType),
-                        new EpisodeAnswers(single, runner, TypedRow.schema(table.schema())))
-                .withColumn(output + EPISODE, functions.from_json(column(output + EPISODE), transcript()));
+        return new Inputs(read, requests);
     }
 
     private static EpisodeRunner runner(SparkContext context, String spec) {
@@ -169,7 +211,7 @@ public record TableModel(String key, InferenceModel model) {
         return DataType.fromDDL(RolloutTurns.TRAJECTORY);
     }
 
-    /** The columns that an environment finds in a problem's answer and extra values, by role. */
+    /** The columns that an environment or a reward finds in a problem's answer and extra values, by role. */
     private Map<String, String> problemColumns() {
         Map<String, String> roles = new TreeMap<>(model.columns());
         roles.keySet().removeIf(role -> !RowTask.reachesRewards(role) || COMPLETIONS.contains(role));

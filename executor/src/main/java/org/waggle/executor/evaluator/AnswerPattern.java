@@ -7,15 +7,16 @@ import java.util.Optional;
 import org.waggle.common.failure.Check;
 
 /** Where in a completion its answer stands: at the last match with text of an expression, or in that match's group. */
-final class AnswerPattern {
+public final class AnswerPattern {
     private final Pattern pattern;
 
-    AnswerPattern(String expression) {
+    /** Compiles an expression that {@link #check} has accepted. */
+    public AnswerPattern(String expression) {
         this.pattern = Pattern.compile(expression);
     }
 
     /** Refuses what is no regular expression. */
-    static void check(String expression) {
+    public static void check(String expression) {
         try {
             Pattern.compile(expression);
         } catch (PatternSyntaxException e) {
@@ -24,7 +25,7 @@ final class AnswerPattern {
     }
 
     /** The answer that a completion gives, without space around it. */
-    Optional<String> last(String text) {
+    public Optional<String> last(String text) {
         Matcher matcher = pattern.matcher(text);
         String last = "";
         while (matcher.find()) {

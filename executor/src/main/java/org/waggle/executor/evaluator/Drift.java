@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Sampler;
 
 /**
  * Adds the policy's distance from the initial model π₀ to another evaluator's metrics, on the same completions y.
@@ -86,6 +88,11 @@ public record Drift(
     @Override
     public SamplingSettings sampling() {
         return evaluator.sampling();
+    }
+
+    @Override
+    public Optional<Sampler> search() {
+        return evaluator.search();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -78,6 +79,11 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
     /** Completions of problems, [problems][samples], in the order of the problems. */
     public List<List<Completion>> complete(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
         return sampled(problems, samples, settings, seed, session -> session);
+    }
+
+    /** Returns the groups that a sampler fills, in the order of the problems. */
+    public List<Group> search(List<Problem> problems, int samples, Seed seed, SamplerRunner runner) {
+        return runner.run(policy, requests(problems, samples, runner.sampler().settings(), seed), SLOTS);
     }
 
     /** Episodes of problems, [problems][samples], in the order of the problems. */

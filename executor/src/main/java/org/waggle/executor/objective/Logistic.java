@@ -1,11 +1,11 @@
 package org.waggle.executor.objective;
 
 /** The logistic function σ, without overflow. */
-final class Logistic {
+public final class Logistic {
     private Logistic() {}
 
     /** σ(x) = 1 / (1 + exp(-x)). */
-    static double sigmoid(double x) {
+    public static double sigmoid(double x) {
         return 1 / (1 + Math.exp(-x));
     }
 
@@ -15,7 +15,7 @@ final class Logistic {
     }
 
     /** The loss of a margin with the probability p that its sign is right: -p log σ(x) - (1 - p) log σ(-x). */
-    static double loss(double x, double label) {
+    public static double loss(double x, double label) {
         return label * loss(x) + (1 - label) * loss(-x);
     }
 

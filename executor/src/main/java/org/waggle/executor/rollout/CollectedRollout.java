@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Completion;
@@ -18,9 +19,12 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.PlainSampler;
+import org.waggle.executor.tokenizer.ForcedText;
 
 /** A rollout that keeps what its sampler hands over. */
 public final class CollectedRollout implements Sampler.Rollout {
@@ -31,6 +35,7 @@ public final class CollectedRollout implements Sampler.Rollout {
 
     private final List<Map<String, Double>> costs = new ArrayList<>();
     private @Nullable CandidateScorer scorer;
+    private @Nullable ModelSpec model;
     private List<Group> groups = List.of();
 
     /** A rollout of some requests, with nothing finished. */
@@ -95,6 +100,16 @@ public final class CollectedRollout implements Sampler.Rollout {
         groups = empty;
     }
 
+    /** Lets the sampler encode text as a model does. */
+    void encodeFor(ModelSpec spec) {
+        model = spec;
+    }
+
+    @Override
+    public Sampler.TextFormat text() {
+        return model == null ? Sampler.Rollout.super.text() : new ForcedText(TokenizerCache.prompts(model));
+    }
+
     private CandidateScorer scorer() {
         return Objects.requireNonNull(scorer, "usesRewards() must return true");
     }
@@ -102,7 +117,11 @@ public final class CollectedRollout implements Sampler.Rollout {
     @Override
     public double[] score(int request, List<Completion> candidates) {
         spent(request, "reward_calls", candidates.size());
-        return scorer().score(groups.get(request).with(candidates)).rewards();
+        double[] rewards = scorer().score(groups.get(request).with(candidates)).rewards();
+        double lowest = DoubleStream.of(rewards).filter(Double::isFinite).min().orElse(0);
+        return DoubleStream.of(rewards)
+                .map(reward -> Double.isNaN(reward) ? lowest : reward)
+                .toArray();
     }
 
     @Override

@@ -48,6 +48,7 @@ public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateS
                         sampler.settings(),
                         List.of()))
                 .toList();
+        rollout.encodeFor(model);
         scorer.ifPresent(worker -> rollout.scoreWith(worker, empty));
         return sampler.sample(model, rollout, empty);
     }

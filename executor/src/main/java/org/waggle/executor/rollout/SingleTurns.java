@@ -20,15 +20,18 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
 
     @Override
     public int longestPrompt(ModelSpec model, List<Sampler.Request> requests) {
-        return requests.stream()
+        int longest = requests.stream()
                 .mapToInt(request -> request.prompt().length)
                 .max()
                 .orElse(0);
+        int room = model.shape().maxPositions() - settings().maxTokens();
+        return Math.max(longest, Math.min(room, longest + sampler.component().reservedTokens()));
     }
 
     @Override
     public List<Group> sample(ModelSpec model, CollectedRollout rollout, List<Group> groups) {
-        SamplerCheck check = new SamplerCheck(sampler, settings().maxTokens());
+        SamplerCheck check = new SamplerCheck(
+                sampler, settings().maxTokens() + sampler.component().reservedTokens());
         Prompts prompts = TokenizerCache.prompts(model);
         String about = "%d groups starting at %s"
                 .formatted(groups.size(), groups.get(0).id());

@@ -3,6 +3,8 @@ package org.waggle.executor.score;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -15,6 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.rollout.CandidateScorer;
 
@@ -41,6 +44,22 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
                 groups,
                 worker.andThen(ScoreWorker::channels),
                 judged -> worker.apply(judged.group()).compose(judged));
+    }
+
+    /** Returns a worker for one channel, or for the sum of all if its name is empty. */
+    public static ScoreWorker summing(ChannelWorker channels, String channel) {
+        ChannelWorker used = channels.only(name -> channel.isEmpty() || name.equals(channel));
+        Map<String, Double> weights =
+                used.rewards().keySet().stream().collect(Collectors.toMap(name -> name, name -> 1.0));
+        return new ScoreWorker(used, new Guarded<>("composer", new WeightedSum(weights), channels.timeoutSeconds()));
+    }
+
+    /** Returns what scores a sampler's candidates; empty if it uses no rewards. */
+    public Optional<CandidateScorer> guiding(Sampler sampler) {
+        if (!sampler.usesRewards()) {
+            return Optional.empty();
+        }
+        return Optional.of(sampler.rewardChannel().isEmpty() ? this : summing(channels, sampler.rewardChannel()));
     }
 
     /** A group with its rewards. */

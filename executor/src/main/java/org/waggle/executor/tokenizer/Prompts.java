@@ -299,7 +299,7 @@ public final class Prompts {
         return part.equals(problem.extra().get(ReservedExtra.TRAINED));
     }
 
-    private boolean isChat(Problem problem) {
+    boolean isChat(Problem problem) {
         boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT) || trains(problem, ReservedExtra.CONTINUATION);
         return !isRaw && (settings.isPresent() || !problem.chat().isEmpty());
     }

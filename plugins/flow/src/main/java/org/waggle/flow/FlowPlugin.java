@@ -26,7 +26,6 @@ import org.waggle.flow.reward.ImageClassifier;
 import org.waggle.flow.reward.JpegSize;
 import org.waggle.flow.sampler.Branching;
 import org.waggle.flow.sampler.Editing;
-import org.waggle.flow.sampler.FkSteering;
 import org.waggle.flow.sampler.Granular;
 import org.waggle.flow.sampler.NoiseOptimization;
 import org.waggle.flow.sampler.NoiseTree;
@@ -64,7 +63,6 @@ public final class FlowPlugin implements Plugin {
                 .add(Sampler.class, "branching", Branching.class)
                 .add(Sampler.class, "editing", Editing.class)
                 .add(Sampler.class, "with-reference", WithReference.class)
-                .add(Sampler.class, "fk-steering", FkSteering.class)
                 .add(Sampler.class, "svdd", Svdd.class)
                 .add(Sampler.class, "dts", TreeSampling.class)
                 .add(Sampler.class, "reno", NoiseOptimization.class)

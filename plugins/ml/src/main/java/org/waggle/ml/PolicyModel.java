@@ -3,10 +3,6 @@ package org.waggle.ml;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.ml.Model;
-import org.apache.spark.ml.param.DoubleParam;
-import org.apache.spark.ml.param.IntParam;
-import org.apache.spark.ml.param.LongParam;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.util.DefaultParamsReader;
@@ -20,10 +16,9 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.spark.Versions;
+import org.waggle.driver.run.SamplerSpec;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
 
@@ -34,26 +29,17 @@ import org.waggle.driver.table.TrainedColumns;
  * explains a missing one. With an {@link #environment}, each row is an episode: its last turn is the completion, and a
  * third column, ending in {@code _episode}, has the transcript.
  */
-public final class PolicyModel extends Model<PolicyModel> implements DefaultParamsWritable {
+public final class PolicyModel extends SamplingParams implements DefaultParamsWritable {
     static final String DEFAULT_OUTPUT = "prediction";
 
     private static final long serialVersionUID = 1;
-    private static final int MAX_TOKENS = 256;
     private static final Pattern IN_PIPELINE = Pattern.compile("/stages/[^/]+(/" + PolicyModelWriter.FOLDER + ")?/?$");
 
-    private final String uid;
     private final Param<String> source;
     private final Param<String> inputCol;
     private final Param<String> replyCol;
     private final Param<String> outputCol;
     private final Param<String> environment;
-    private final DoubleParam temperature;
-    private final DoubleParam topP;
-    private final IntParam topK;
-    private final DoubleParam minP;
-    private final IntParam maxTokens;
-    private final LongParam seed;
-
     private transient @Nullable Loaded loaded;
 
     /** The backup of a source; it is void once the param names another source. */
@@ -66,33 +52,16 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
 
     /** A model by its name in a pipeline. */
     public PolicyModel(String uid) {
-        Versions.requireSupported();
-        this.uid = uid;
+        super(uid);
         source = text("source", "a run, whose newest checkpoint is taken, or a folder in Hugging Face layout");
         inputCol = text("inputCol", "column of prompts: texts or conversations");
         replyCol = text("replyCol", "column of completions to score instead of generating; empty for none");
         outputCol = text("outputCol", "name of the new column");
         environment = text("environment", "environment as YAML, or a run folder to use its own; empty for none");
-        temperature = new DoubleParam(this, "temperature", "sampling temperature; 0 is greedy decoding");
-        topP = new DoubleParam(this, "topP", "nucleus sampling threshold; 1 disables it");
-        topK = new IntParam(this, "topK", "samples from the k most likely tokens; 0 disables it");
-        minP = new DoubleParam(this, "minP", "min-p sampling threshold; 0 disables it");
-        maxTokens = new IntParam(this, "maxTokens", "maximum completion length in tokens");
-        seed = new LongParam(this, "seed", "random seed");
         setDefault(inputCol, TrainedColumns.DEFAULT_INPUT);
         setDefault(replyCol, "");
         setDefault(outputCol, DEFAULT_OUTPUT);
         setDefault(environment, "");
-        setDefault(temperature, 0.0);
-        setDefault(topP, 1.0);
-        setDefault(topK, 0);
-        setDefault(minP, 0.0);
-        setDefault(maxTokens, MAX_TOKENS);
-        setDefault(seed, 1L);
-    }
-
-    private Param<String> text(String name, String doc) {
-        return StringParams.of(this, name, doc);
     }
 
     /** Reads what {@link #write} has written. */
@@ -101,7 +70,7 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
             @Override
             public PolicyModel load(String path) {
                 return super.load(path)
-                        .withoutEnvironment(path)
+                        .withoutCode(path)
                         .readFrom(new Storage(sc().hadoopConfiguration()), new Path(path));
             }
         };
@@ -141,16 +110,21 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return storage.exists(nested) ? nested : stage;
     }
 
-    private PolicyModel withoutEnvironment(String path) {
-        if (!getOrDefault(environment).isEmpty()) {
-            LoggerFactory.getLogger(PolicyModel.class)
-                    .warn(
-                            "{} was saved with an environment, which is not loaded; call setEnvironment to use one",
-                            path);
-        }
-        setDefault(environment, "");
-        clear(environment);
+    private PolicyModel withoutCode(String path) {
+        unload(
+                environment,
+                "{} was saved with an environment, which is not loaded; call setEnvironment to use one",
+                path);
+        unload(reward(), "{} was saved with a reward, which is not loaded; call setReward to use one", path);
         return this;
+    }
+
+    private void unload(Param<String> param, String warning, String path) {
+        if (!getOrDefault(param).isEmpty()) {
+            LoggerFactory.getLogger(PolicyModel.class).warn(warning, path);
+        }
+        setDefault(param, "");
+        clear(param);
     }
 
     /** Takes the weights from a saved stage, and backs them up. */
@@ -188,11 +162,6 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return getOrDefault(outputCol).isEmpty() ? TrainedColumns.output(schema) : getOrDefault(outputCol);
     }
 
-    @Override
-    public String uid() {
-        return uid;
-    }
-
     /** A run, a model folder or a Hub id. */
     public Param<String> source() {
         return source;
@@ -219,39 +188,6 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
      */
     public Param<String> environment() {
         return environment;
-    }
-
-    /** Sampling temperature; 0 is greedy decoding. */
-    public DoubleParam temperature() {
-        return temperature;
-    }
-
-    /** Nucleus sampling threshold; 1 disables it. */
-    public DoubleParam topP() {
-        return topP;
-    }
-
-    /** Samples from the k most likely tokens; 0 disables it. */
-    public IntParam topK() {
-        return topK;
-    }
-
-    /** Min-p sampling threshold; 0 disables it. */
-    public DoubleParam minP() {
-        return minP;
-    }
-
-    /**
-     * Maximum completion length in tokens: by default 256, or half a context that is no longer than that. An episode
-     * has 1,024 by default, at most half the context.
-     */
-    public IntParam maxTokens() {
-        return maxTokens;
-    }
-
-    /** Random seed. */
-    public LongParam seed() {
-        return seed;
     }
 
     /** Sets {@link #source}. A model inside a saved pipeline is backed up, as by {@link #load}. */
@@ -288,39 +224,51 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         return this;
     }
 
+    /** Sets {@link #sampler}. */
+    public PolicyModel setSampler(String value) {
+        set(sampler(), value);
+        return this;
+    }
+
+    /** Sets {@link #reward}. */
+    public PolicyModel setReward(String value) {
+        set(reward(), value);
+        return this;
+    }
+
     /** Sets {@link #temperature}. */
     public PolicyModel setTemperature(double value) {
-        set(temperature, value);
+        set(temperature(), value);
         return this;
     }
 
     /** Sets {@link #topP}. */
     public PolicyModel setTopP(double value) {
-        set(topP, value);
+        set(topP(), value);
         return this;
     }
 
     /** Sets {@link #topK}. */
     public PolicyModel setTopK(int value) {
-        set(topK, value);
+        set(topK(), value);
         return this;
     }
 
     /** Sets {@link #minP}. */
     public PolicyModel setMinP(double value) {
-        set(minP, value);
+        set(minP(), value);
         return this;
     }
 
     /** Sets {@link #maxTokens}. */
     public PolicyModel setMaxTokens(int value) {
-        set(maxTokens, value);
+        set(maxTokens(), value);
         return this;
     }
 
     /** Sets {@link #seed}. */
     public PolicyModel setSeed(long value) {
-        set(seed, value);
+        set(seed(), value);
         return this;
     }
 
@@ -333,12 +281,16 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
     public Dataset<Row> transformWith(TableModel model, Dataset<?> table) {
         String input = input(table.schema());
         String output = output(table.schema());
-        long draws = (Long) getOrDefault(seed);
+        long draws = (Long) getOrDefault(seed());
         if (hasEnvironment()) {
             return model.played(
                     table.toDF(), input, output, sampling(model.episodeTokens()), draws, getOrDefault(environment));
         }
         int usual = MAX_TOKENS < model.contextLength() ? MAX_TOKENS : model.contextLength() / 2;
+        if (hasSampler() && getOrDefault(replyCol).isEmpty()) {
+            SamplerSpec spec = new SamplerSpec("sampler", getOrDefault(sampler()), "reward", getOrDefault(reward()));
+            return model.searched(table.toDF(), input, output, sampling(usual), draws, spec);
+        }
         return getOrDefault(replyCol).isEmpty()
                 ? model.answered(table.toDF(), input, output, sampling(usual), draws)
                 : model.scored(table.toDF(), input, getOrDefault(replyCol), output);
@@ -348,16 +300,10 @@ public final class PolicyModel extends Model<PolicyModel> implements DefaultPara
         if (!getOrDefault(environment).isEmpty() && !getOrDefault(replyCol).isEmpty()) {
             throw RunException.input("Invalid replyCol: it cannot be combined with an environment (unset one)");
         }
+        if (!getOrDefault(environment).isEmpty() && hasSampler()) {
+            throw RunException.input("Invalid sampler: it cannot be combined with an environment (unset one)");
+        }
         return !getOrDefault(environment).isEmpty();
-    }
-
-    private SamplingSettings sampling(int usualTokens) {
-        return new SamplingSettings(
-                (Double) getOrDefault(temperature),
-                (Integer) getOrDefault(topK),
-                (Double) getOrDefault(topP),
-                (Double) getOrDefault(minP),
-                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : usualTokens);
     }
 
     @Override

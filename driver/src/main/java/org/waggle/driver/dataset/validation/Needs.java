@@ -75,6 +75,11 @@ public record Needs(
         return readBy(consumers.with(environment));
     }
 
+    /** Returns these needs for rows that only some rewards read. */
+    public Needs with(Map<String, Reward> rewards) {
+        return readBy(Consumers.of(rewards));
+    }
+
     private Needs beside(@Nullable Task other) {
         return new Needs(reply, pair, label, training, heldOut, other, consumers);
     }

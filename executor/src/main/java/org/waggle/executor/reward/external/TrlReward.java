@@ -47,6 +47,11 @@ public record TrlReward(
         return new TrlCall(this, program, state);
     }
 
+    /** Returns the reward with its code read now, so that executors need not read the file outside a run. */
+    public Reward withCode() {
+        return bind(PythonProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
+    }
+
     @Override
     public Scores score(Group group, StepContext context) {
         return fromFile().score(group, context);

@@ -103,7 +103,7 @@ public record JudgeModel(
     }
 
     /** Calls a function with the open model, on the calling task's device. */
-    <R> R use(Function<OpenPolicy, R> work) {
+    public <R> R use(Function<OpenPolicy, R> work) {
         try (PolicyCache.Held<OpenPolicy> held = SharedModels.ofProcess().hold(toString(), threads, this::read)) {
             return work.apply(held.model());
         }

@@ -8,6 +8,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Model;
 
@@ -31,8 +32,13 @@ public record LoadedModel(String key, ModelJudge reward, JudgeModel model) {
 
     /** Returns those of some rewards. */
     public static List<LoadedModel> of(RewardRecipe recipe) {
+        return of(recipe.rewards());
+    }
+
+    /** Returns those of some rewards by name. */
+    public static List<LoadedModel> of(Map<String, Reward> rewards) {
         List<LoadedModel> found = new ArrayList<>();
-        collect("rewards", recipe.rewards(), found);
+        collect("rewards", rewards, found);
         return found;
     }
 

@@ -13,13 +13,15 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.spi.Generator;
+import org.waggle.common.spi.Sampler;
 import org.waggle.flow.schedule.Scheduler;
+import org.waggle.search.sampler.FkSteering;
 
 /**
  * A diffusion policy, as samplers drive it. As a {@link Generator} it samples as the model's own pipeline does, in
  * {@code max-tokens} steps; at temperature 0 it adds no noise after the initial one.
  */
-public final class DenoisingSession implements Generator {
+public final class DenoisingSession implements Generator, FkSteering.Steerable {
     private final Denoiser denoiser;
     private final Scheduler scheduler;
     private final Codec codec;
@@ -64,6 +66,11 @@ public final class DenoisingSession implements Generator {
                 : Example.decode(Objects.requireNonNull(sequence.attachments().get(Example.NAME)))
                         .terms(sequence.promptTokens(), sequence.tokens().length, scheduler, codec);
         return all.stream().filter(term -> sequence.trained()[term.token()]).toList();
+    }
+
+    @Override
+    public void steer(Sampler.Rollout rollout, FkSteering steering) {
+        new SteeredChain(rollout, steering).sample();
     }
 
     @Override

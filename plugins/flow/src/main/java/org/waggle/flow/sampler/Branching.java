@@ -7,6 +7,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 
 /**

@@ -7,6 +7,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 
 /** A sampler that moves latents through a fixed number of denoising steps. */

@@ -6,6 +6,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 import org.waggle.flow.denoise.Term;
 import org.waggle.flow.image.ImageSources;

@@ -8,6 +8,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 
 /**

@@ -10,6 +10,7 @@ import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 import org.waggle.flow.denoise.Term;
 

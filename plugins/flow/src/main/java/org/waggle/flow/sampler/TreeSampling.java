@@ -15,6 +15,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.flow.denoise.Chain;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 
 /**

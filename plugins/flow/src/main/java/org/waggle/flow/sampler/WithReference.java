@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 import org.waggle.flow.image.ImageSources;
 

@@ -45,10 +45,12 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
     final Map<String, Double> costs = new TreeMap<>();
     private final Scheduler scheduler;
     private final List<Sampler.Request> requests;
+    private final DenoisingSession session;
     private StepContext context = StepContext.single(new Seed(0));
 
     ExactRollout(Scheduler scheduler, int groups, int samples) {
         this.scheduler = scheduler;
+        this.session = new DenoisingSession(this, scheduler, this, 64);
         this.requests = IntStream.range(0, groups)
                 .mapToObj(group -> new Sampler.Request(PROBLEM, new int[1], 0, samples, new Seed(group), 0))
                 .toList();
@@ -152,7 +154,7 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
 
     @Override
     public DenoisingSession generator() {
-        return new DenoisingSession(this, scheduler, this, 64);
+        return session;
     }
 
     @Override

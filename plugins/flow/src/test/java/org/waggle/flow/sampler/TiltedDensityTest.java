@@ -10,14 +10,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.data.Moments;
+import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Sampler;
 import org.waggle.flow.schedule.Scheduler;
+import org.waggle.search.sampler.BestOfN;
+import org.waggle.search.sampler.FkSteering;
 
 /** The samplers against p(x) exp(λ r(x)), which for a Gaussian mixture and a quadratic reward is a known mixture. */
 class TiltedDensityTest {
     private static final double LAMBDA = 1.5;
     private static final int SAMPLES = 600;
     private static final int STEPS = 24;
+    private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, STEPS);
 
     /** Returns the exact share of the right-hand component. */
     private static double rightShare(double lambda) {
@@ -50,7 +54,7 @@ class TiltedDensityTest {
     @ParameterizedTest
     @CsvSource({"DIFFERENCE, false", "DIFFERENCE, true", "MAX, false", "SUM, true"})
     void fkSteeringSamplesItWithEveryPotential(FkSteering.Potential potential, boolean adaptive) {
-        Sampler sampler = new FkSteering(STEPS, 1, 32, LAMBDA, 8, potential, adaptive, false);
+        Sampler sampler = new FkSteering(32, LAMBDA, 8, potential, adaptive, false, "", SETTINGS);
 
         assertShare(new ExactRollout(ExactRollout.ddim(), 1, SAMPLES).points(sampler), rightShare(LAMBDA));
     }
@@ -71,7 +75,8 @@ class TiltedDensityTest {
 
     static List<Sampler> searches() {
         return List.of(
-                new FkSteering(STEPS, 1, 64, LAMBDA, 0, FkSteering.Potential.DIFFERENCE, false, true),
+                new FkSteering(64, LAMBDA, 0, FkSteering.Potential.DIFFERENCE, false, true, "", SETTINGS),
+                new BestOfN(64, "", SETTINGS),
                 new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, true),
                 new NoiseOptimization(8, 50, 1, 0.1, 0));
     }

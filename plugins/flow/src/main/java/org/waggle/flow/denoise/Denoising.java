@@ -1,4 +1,4 @@
-package org.waggle.flow.sampler;
+package org.waggle.flow.denoise;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Origin;
@@ -16,21 +15,18 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.common.spi.StepContext;
-import org.waggle.flow.denoise.Chain;
-import org.waggle.flow.denoise.Codec;
-import org.waggle.flow.denoise.DenoisingSession;
-import org.waggle.flow.denoise.Particle;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
 /** A rollout of a diffusion policy, with what its samplers share: paths, rewards and costs. */
-final class Denoising {
+public final class Denoising {
     private final Rollout rollout;
     private final DenoisingSession session;
     private final Chain chain;
 
-    Denoising(Rollout rollout, int steps) {
+    /** Validates that the rollout's policy is a diffusion model. */
+    public Denoising(Rollout rollout, int steps) {
         if (!(rollout.generator() instanceof DenoisingSession denoising)) {
             throw RunException.input("Invalid sampler: it needs a diffusion model");
         }
@@ -43,24 +39,28 @@ final class Denoising {
         rollout.spent(request, "denoiser_calls", 1);
     }
 
-    Chain chain() {
+    /** Returns its steps. */
+    public Chain chain() {
         return chain;
     }
 
-    Codec codec() {
+    /** Returns what decodes its latents. */
+    public Codec codec() {
         return session.codec();
     }
 
-    StepContext step() {
+    /** Returns the training step. */
+    public StepContext step() {
         return rollout.step();
     }
 
-    Request request(Particle path) {
+    /** Returns the request that a path is for. */
+    public Request request(Particle path) {
         return rollout.requests().get(path.request());
     }
 
     /** Returns a path for each requested sample, with the noise that the plain sampler would use. */
-    List<Particle> paths() {
+    public List<Particle> paths() {
         List<Particle> paths = new ArrayList<>();
         for (int index = 0; index < rollout.requests().size(); index++) {
             Request request = rollout.requests().get(index);
@@ -73,50 +73,44 @@ final class Denoising {
     }
 
     /** Returns the seed of what a group's paths have in common. */
-    Seed shared(Particle path) {
+    public Seed shared(Particle path) {
         return request(path).seed().at("shared");
     }
 
     /** Returns {@link #paths} that start from their group's initial noise. */
-    List<Particle> pathsFromSharedNoise() {
+    public List<Particle> pathsFromSharedNoise() {
         return paths().stream()
                 .map(path -> path.at(chain.initial(shared(path))))
                 .toList();
     }
 
     /** Returns the completion of a path that left its group's common prefix at a step. */
-    Completion completion(Particle path, int branch) {
+    public Completion completion(Particle path, int branch) {
         return chain.completion(path)
                 .as(path.sample(), new Origin(-1, branch, request(path).round()));
     }
 
     /** Returns the paths at their estimates of the clean sample, given their predictions before a step. */
-    List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
+    public List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
         return chain.move(
                 paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), false));
     }
 
-    /**
-     * Returns the rewards of clean latents, [paths], with one call for each request. A failure that is dropped counts
-     * as the lowest reward of its call.
-     */
-    double[] rewards(List<Particle> paths) {
+    /** Returns the rewards of clean latents, [paths], with one call for each request. */
+    public double[] rewards(List<Particle> paths) {
         double[] rewards = new double[paths.size()];
         groups(paths, Particle::request).forEach((request, places) -> {
             List<Completion> candidates = IntStream.range(0, places.size())
                     .mapToObj(i -> chain.completion(paths.get(places.get(i))).as(i, Origin.PROMPT))
                     .toList();
             double[] scores = rollout.score(request, candidates);
-            double lowest =
-                    DoubleStream.of(scores).filter(Double::isFinite).min().orElse(0);
-            IntStream.range(0, scores.length)
-                    .forEach(i -> rewards[places.get(i)] = Double.isNaN(scores[i]) ? lowest : scores[i]);
+            IntStream.range(0, scores.length).forEach(i -> rewards[places.get(i)] = scores[i]);
         });
         return rewards;
     }
 
     /** Returns the gradient of the composed reward with respect to a path's clean latent. */
-    float[] rewardGradient(Particle path) {
+    public float[] rewardGradient(Particle path) {
         Image image = codec().decode(path.latent());
         float[] sum = new float[image.values().length];
         for (Sampler.WeightedReward channel : rollout.rewards()) {
@@ -137,13 +131,13 @@ final class Denoising {
     }
 
     /** Returns the gradient with respect to a path's latent before a step, given that of its prediction. */
-    float[] latentGradient(Particle path, int step, float[] gradient) {
+    public float[] latentGradient(Particle path, int step, float[] gradient) {
         rollout.spent(path.request(), "denoiser_gradients", 1);
         return session.denoiser().latentGradients(List.of(chain.query(path, step)), new float[][] {gradient})[0];
     }
 
     /** Returns the indices of paths by a key, in order. */
-    static <K> Map<K, List<Integer>> groups(List<Particle> paths, Function<Particle, K> key) {
+    public static <K> Map<K, List<Integer>> groups(List<Particle> paths, Function<Particle, K> key) {
         return IntStream.range(0, paths.size())
                 .boxed()
                 .collect(Collectors.groupingBy(i -> key.apply(paths.get(i)), LinkedHashMap::new, Collectors.toList()));

@@ -1,0 +1,35 @@
+package org.waggle.common.recipe;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import org.waggle.common.spi.Sampler;
+
+/**
+ * What a sampler has to work with.
+ *
+ * @param slots decoding slots
+ * @param samples completions of a group
+ * @param channels names of the rewards
+ */
+public record SamplerFit(int slots, int samples, Collection<String> channels) {
+    /** Returns one sentence for each thing that the sampler under a key lacks. */
+    public List<String> contradictions(String key, Sampler sampler) {
+        List<String> found = new ArrayList<>();
+        if (sampler.slotsNeeded() > slots) {
+            found.add(
+                    "Invalid %s: it decodes %d sequences at once (must be at most the %d slots; narrow it, or raise engine.slots in a recipe)"
+                            .formatted(key, sampler.slotsNeeded(), slots));
+        }
+        if (samples > sampler.maxSamples()) {
+            found.add("Invalid %s: it returns at most %d completions of a prompt, but %d are requested"
+                    .formatted(key, sampler.maxSamples(), samples));
+        }
+        if (!sampler.rewardChannel().isEmpty() && !channels.contains(sampler.rewardChannel())) {
+            found.add("Invalid %s: channel %s (must be one of the rewards %s)"
+                    .formatted(key, sampler.rewardChannel(), new TreeSet<>(channels)));
+        }
+        return found;
+    }
+}

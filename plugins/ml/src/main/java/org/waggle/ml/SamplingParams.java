@@ -1,0 +1,121 @@
+package org.waggle.ml;
+
+import org.apache.spark.ml.Model;
+import org.apache.spark.ml.param.DoubleParam;
+import org.apache.spark.ml.param.IntParam;
+import org.apache.spark.ml.param.LongParam;
+import org.apache.spark.ml.param.Param;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.spark.Versions;
+
+/** The params that control how a {@link PolicyModel} samples. */
+public abstract sealed class SamplingParams extends Model<PolicyModel> permits PolicyModel {
+    static final int MAX_TOKENS = 256;
+    private static final long serialVersionUID = 1;
+
+    private final String uid;
+    private final Param<String> sampler;
+    private final Param<String> reward;
+    private final DoubleParam temperature;
+    private final DoubleParam topP;
+    private final IntParam topK;
+    private final DoubleParam minP;
+    private final IntParam maxTokens;
+    private final LongParam seed;
+
+    SamplingParams(String uid) {
+        Versions.requireSupported();
+        this.uid = uid;
+        sampler = text("sampler", "sampler as YAML, such as best-of-n; empty for plain sampling");
+        reward = text("reward", "reward that the sampler optimizes, as YAML; empty for none");
+        temperature = new DoubleParam(this, "temperature", "sampling temperature; 0 is greedy decoding");
+        topP = new DoubleParam(this, "topP", "nucleus sampling threshold; 1 disables it");
+        topK = new IntParam(this, "topK", "samples from the k most likely tokens; 0 disables it");
+        minP = new DoubleParam(this, "minP", "min-p sampling threshold; 0 disables it");
+        maxTokens = new IntParam(this, "maxTokens", "maximum completion length in tokens");
+        seed = new LongParam(this, "seed", "random seed");
+        setDefault(sampler, "");
+        setDefault(reward, "");
+        setDefault(temperature, 0.0);
+        setDefault(topP, 1.0);
+        setDefault(topK, 0);
+        setDefault(minP, 0.0);
+        setDefault(maxTokens, MAX_TOKENS);
+        setDefault(seed, 1L);
+    }
+
+    final Param<String> text(String name, String doc) {
+        return StringParams.of(this, name, doc);
+    }
+
+    @Override
+    public String uid() {
+        return uid;
+    }
+
+    /**
+     * A sampler as YAML or a file of it; empty for plain sampling. The sampling params fill in its settings, at
+     * temperature 1 unless that is set.
+     */
+    public Param<String> sampler() {
+        return sampler;
+    }
+
+    /**
+     * The reward that the sampler optimizes, as YAML or a file of it. {@link PolicyModel#load} clears it, as it may be
+     * code.
+     */
+    public Param<String> reward() {
+        return reward;
+    }
+
+    /** Sampling temperature; 0 is greedy decoding. */
+    public DoubleParam temperature() {
+        return temperature;
+    }
+
+    /** Nucleus sampling threshold; 1 disables it. */
+    public DoubleParam topP() {
+        return topP;
+    }
+
+    /** Samples from the k most likely tokens; 0 disables it. */
+    public IntParam topK() {
+        return topK;
+    }
+
+    /** Min-p sampling threshold; 0 disables it. */
+    public DoubleParam minP() {
+        return minP;
+    }
+
+    /**
+     * Maximum completion length in tokens: by default 256, or half a context that is no longer than that. An episode
+     * has 1,024 by default, at most half the context.
+     */
+    public IntParam maxTokens() {
+        return maxTokens;
+    }
+
+    /** Random seed. */
+    public LongParam seed() {
+        return seed;
+    }
+
+    final boolean hasSampler() {
+        if (getOrDefault(sampler).isEmpty() && !getOrDefault(reward).isEmpty()) {
+            throw RunException.input("Missing value: sampler (a reward needs one, such as best-of-n)");
+        }
+        return !getOrDefault(sampler).isEmpty();
+    }
+
+    final SamplingSettings sampling(int usualTokens) {
+        return new SamplingSettings(
+                hasSampler() && !isSet(temperature) ? 1 : (Double) getOrDefault(temperature),
+                (Integer) getOrDefault(topK),
+                (Double) getOrDefault(topP),
+                (Double) getOrDefault(minP),
+                isSet(maxTokens) ? (Integer) getOrDefault(maxTokens) : usualTokens);
+    }
+}

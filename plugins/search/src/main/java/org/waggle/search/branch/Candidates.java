@@ -1,0 +1,42 @@
+package org.waggle.search.branch;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Origin;
+import org.waggle.common.data.Seed;
+import org.waggle.common.spi.Sampler.Request;
+
+/** What all samplers do alike with the candidates for a sample. */
+public final class Candidates {
+    private Candidates() {}
+
+    /** Returns the seed of a sample's candidate. That of the first is the plain sampler's. */
+    public static Seed seed(Request request, int sample, int candidate) {
+        Seed own = request.seed().at(sample);
+        return candidate == 0 ? own : own.at("particle").at(candidate);
+    }
+
+    /** Returns the sample indices that a request is for. */
+    public static IntStream samples(Request request) {
+        return IntStream.range(request.firstSample(), request.firstSample() + request.samples());
+    }
+
+    /** Returns completions with the sample indices 0, 1, …, as rewards need them. */
+    public static List<Completion> numbered(List<Completion> completions) {
+        return IntStream.range(0, completions.size())
+                .mapToObj(i -> completions.get(i).as(i, Origin.PROMPT))
+                .toList();
+    }
+
+    /** Returns the indices of the {@code count} highest scores, best first; of equal ones, the earlier first. */
+    public static int[] best(double[] scores, int count) {
+        return IntStream.range(0, scores.length)
+                .boxed()
+                .sorted(Comparator.comparingDouble(i -> -scores[i]))
+                .limit(count)
+                .mapToInt(Integer::intValue)
+                .toArray();
+    }
+}

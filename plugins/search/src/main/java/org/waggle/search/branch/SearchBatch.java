@@ -1,0 +1,192 @@
+package org.waggle.search.branch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.DecodingSession.Bias;
+import org.waggle.common.spi.Sampler.Request;
+import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.executor.sampler.ContinuousBatch;
+import org.waggle.executor.sampler.SampledTokens;
+import org.waggle.executor.sampler.StopRule;
+
+/**
+ * Continuous batching of searches: one that is over frees its slots for the next, and all branches that sample share
+ * each decoding step. Slots are refilled by the rule of {@link ContinuousBatch}, so searches of one branch form the
+ * same batches as plain sampling.
+ */
+public final class SearchBatch {
+    private final Rollout rollout;
+    private final DecodingSession session;
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<Integer> free = new PriorityQueue<>();
+    private final List<Live> live = new ArrayList<>();
+    private final StopRule stop;
+
+    private record Waiting(int request, int[] prompt, int width, Function<Branches, Search> start) {}
+
+    private record Live(Branches branches, Search search) {}
+
+    /** A batch whose completions end by the length limit and stop strings of the settings. */
+    public SearchBatch(Rollout rollout, SamplingSettings settings) {
+        this.rollout = rollout;
+        this.session = rollout.policy();
+        this.stop = new StopRule(settings, session::ends, session::text);
+        IntStream.range(0, session.slots()).forEach(free::add);
+    }
+
+    /** Runs one search of so many branches for each requested sample, whose index it is given. */
+    public void runForEachSample(int width, BiFunction<Branches, Integer, Search> start) {
+        for (int index = 0; index < rollout.requests().size(); index++) {
+            Request request = rollout.requests().get(index);
+            // One array per group, so that exactly its searches share a prefill.
+            int[] prompt = request.prompt().clone();
+            for (int sample : Candidates.samples(request).toArray()) {
+                add(index, prompt, width, branches -> start.apply(branches, sample));
+            }
+        }
+        run();
+    }
+
+    /**
+     * Adds a search.
+     *
+     * @param prompt where its branches start; searches that start together share the prefill of one array
+     * @throws RunException if it is wider than the session
+     */
+    public void add(int request, int[] prompt, int width, Function<Branches, Search> start) {
+        if (width > session.slots()) {
+            throw RunException.input(
+                    "Invalid sampler: it decodes %d sequences at once (must be at most the %d slots)",
+                    width, session.slots());
+        }
+        waiting.add(new Waiting(request, prompt, width, start));
+    }
+
+    /** Runs until every search is over. */
+    public void run() {
+        while (!waiting.isEmpty() || !live.isEmpty()) {
+            if (free.size() * 4 >= session.slots() || live.isEmpty()) {
+                admit();
+            }
+            resume();
+            // Peeks go first, so that the searches which wait for them join the next step.
+            if (!peek()) {
+                step();
+            }
+            resume();
+        }
+    }
+
+    private void admit() {
+        IdentityHashMap<int[], Integer> rowOfPrompt = new IdentityHashMap<>();
+        List<int[]> prompts = new ArrayList<>();
+        IntStream.Builder rows = IntStream.builder();
+        IntStream.Builder slots = IntStream.builder();
+        while (!waiting.isEmpty() && waiting.element().width() <= free.size()) {
+            Waiting next = waiting.remove();
+            int row = rowOfPrompt.computeIfAbsent(next.prompt(), prompt -> {
+                prompts.add(prompt);
+                return prompts.size() - 1;
+            });
+            List<Branch> branches = Stream.generate(() -> new Branch(free.remove(), new SampledTokens(stop)))
+                    .limit(next.width())
+                    .toList();
+            branches.forEach(branch -> {
+                rows.add(row);
+                slots.add(branch.slot());
+            });
+            Branches own = new Branches(rollout, next.request(), branches);
+            live.add(new Live(own, next.start().apply(own)));
+        }
+        if (!prompts.isEmpty()) {
+            try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
+                session.seat(prefix, rows.build().toArray(), slots.build().toArray());
+            }
+        }
+    }
+
+    private void resume() {
+        for (Iterator<Live> searches = live.iterator(); searches.hasNext(); ) {
+            Live each = searches.next();
+            if (!each.branches().areBusy()) {
+                each.search().resume();
+            }
+            if (!each.branches().areBusy()) {
+                searches.remove();
+                each.branches().all().forEach(branch -> free.add(branch.slot()));
+            }
+        }
+    }
+
+    /** Returns false if no branch has requested one. */
+    private boolean peek() {
+        Map<List<Number>, List<Branch>> alike =
+                grouped(branch -> branch.peeking().map(peek -> List.of(peek.top(), peek.temperature())));
+        for (List<Branch> branches : alike.values()) {
+            List<Branch.Peek> peeks = branches.stream()
+                    .map(branch -> branch.peeking().orElseThrow())
+                    .toList();
+            List<DecodingSession.Candidates> found = session.peek(
+                    slots(branches),
+                    peeks.get(0).top(),
+                    peeks.stream().map(Branch.Peek::named).toList(),
+                    peeks.get(0).temperature());
+            IntStream.range(0, branches.size()).forEach(i -> branches.get(i).peeked(found.get(i)));
+        }
+        return !alike.isEmpty();
+    }
+
+    private void step() {
+        for (Live each : live) {
+            long sampling = each.branches().all().stream()
+                    .filter(branch -> branch.sampling().isPresent())
+                    .count();
+            each.branches().spent("tokens", (double) sampling);
+        }
+        grouped(branch -> branch.sampling().map(Branch.Sampling::settings)).forEach(this::step);
+    }
+
+    private void step(SamplingSettings settings, List<Branch> branches) {
+        float[] uniforms = new float[branches.size()];
+        List<Bias> biases = new ArrayList<>();
+        for (int i = 0; i < uniforms.length; i++) {
+            Branch.Sampling sampling = branches.get(i).sampling().orElseThrow();
+            uniforms[i] = branches.get(i).tokens().uniform(sampling.seed());
+            biases.add(sampling.bias().get());
+        }
+        DecodingSession.Draw draw = session.step(slots(branches), uniforms, settings, biases);
+        IntStream.range(0, uniforms.length).forEach(i -> branches.get(i).sampled(draw, i));
+    }
+
+    /** Returns the branches that have a key, by it, in the order of their slots. */
+    private <K> Map<K, List<Branch>> grouped(Function<Branch, Optional<K>> key) {
+        Map<K, List<Branch>> groups = new LinkedHashMap<>();
+        live.stream()
+                .flatMap(each -> each.branches().all().stream())
+                .sorted(Comparator.comparingInt(Branch::slot))
+                .forEach(branch -> key.apply(branch)
+                        .ifPresent(found -> groups.computeIfAbsent(found, any -> new ArrayList<>())
+                                .add(branch)));
+        return groups;
+    }
+
+    private static int[] slots(List<Branch> branches) {
+        return branches.stream().mapToInt(Branch::slot).toArray();
+    }
+}

@@ -1,0 +1,25 @@
+package org.waggle.search.sampler;
+
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.Check;
+import org.waggle.common.spi.Sampler;
+
+/** A sampler whose completions do not follow the policy's distribution. */
+interface GuidedSampler extends Sampler {
+    String SETTINGS = "Sampling parameters.";
+    String CHANNEL = "Name of the reward that guides the search; empty for the composed reward.";
+
+    @Override
+    default boolean isGuided() {
+        return true;
+    }
+
+    /** Refuses greedy decoding, under which several candidates would be the same. */
+    static void requireVariety(SamplingSettings settings, int candidates) {
+        Check.that(
+                candidates == 1 || settings.temperature() > 0,
+                "temperature",
+                settings.temperature(),
+                "must be > 0, or all candidates are the same");
+    }
+}

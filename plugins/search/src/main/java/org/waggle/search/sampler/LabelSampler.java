@@ -1,0 +1,44 @@
+package org.waggle.search.sampler;
+
+import java.util.List;
+import java.util.function.Function;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.spi.DecodingSession.Bias;
+import org.waggle.common.spi.Sampler.Request;
+import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.search.branch.Branch;
+import org.waggle.search.branch.Candidates;
+import org.waggle.search.branch.SearchBatch;
+
+/** Constrained decoding: each token is sampled among those that continue a label, in the policy's proportions. */
+@Doc("Constrains each completion to one of a list of labels, token by token.")
+public record LabelSampler(
+        @Doc(LabelTrie.LABELS) List<String> labels,
+        @Default("{}") @Doc(SETTINGS) SamplingSettings settings) implements GuidedSampler {
+    /** Validates the keys. */
+    public LabelSampler {
+        LabelTrie.check(labels, settings);
+        labels = List.copyOf(labels);
+    }
+
+    @Override
+    public void sample(Rollout rollout) {
+        Function<Request, LabelTrie> tries = LabelTrie.of(labels, rollout.text(), settings.maxTokens());
+        int[] ends = rollout.text().ends();
+        new SearchBatch(rollout, settings).runForEachSample(1, (branches, sample) -> () -> {
+            Branch branch = branches.get(0);
+            if (branch.isFinished()) {
+                branches.finish(sample, branch.completion());
+                return;
+            }
+            LabelTrie trie = tries.apply(branches.request());
+            branch.sample(
+                    settings,
+                    Candidates.seed(branches.request(), sample, 0),
+                    () -> Bias.allowing(trie.next(branch.tokensFrom(0), ends)),
+                    any -> false);
+        });
+    }
+}

@@ -1,0 +1,157 @@
+package org.waggle.search.training;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Scores;
+import org.waggle.common.data.StopReason;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.StepContext;
+import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.SequenceValues;
+import org.waggle.executor.objective.Logistic;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.reward.judge.JudgeModel;
+import org.waggle.executor.reward.judge.ModelJudge;
+import org.waggle.executor.reward.judge.ModelReward;
+
+/**
+ * Reads a value model at the last token of a completion. One that has not ended gets no end token, unlike from a reward
+ * model. The tokens that a call's completions start with are computed once, so k candidates for the next token cost one
+ * prefix and about k tokens.
+ */
+@Doc("The final reward that a value model expects of an unfinished completion, scaled to [0, 1]. The method vas"
+        + " trains one.")
+public record ValueReward(
+        @Doc("Value model: a model trained by an earlier phase, a finished run, or its folder.")
+        String model,
+
+        @Default("float32") @Doc("Precision of the weights.")
+        Precision precision,
+
+        @Default("1") @Doc("Number of CPU threads per call.")
+        int threads)
+        implements ModelJudge {
+    /** Validates the keys. */
+    public ValueReward {
+        Check.that(!model.isBlank(), "model", "''", "must name a model or a run folder");
+        Check.that(threads >= 1, "threads", threads, "must be >= 1");
+    }
+
+    @Override
+    public Scores score(Group group, StepContext context) {
+        return asked().orElseThrow().use(open -> score(open, group));
+    }
+
+    private Scores score(OpenPolicy open, Group group) {
+        Replies replies = new Replies(open.prompts());
+        int[] ending = replies.reply(group.problem(), "").tokens();
+        List<int[]> texts = group.completions().stream()
+                .map(each -> tokens(
+                        replies.reply(group.problem(), each.text()),
+                        each.stop() == StopReason.LENGTH ? ending : new int[0]))
+                .toList();
+        int longest = texts.stream().mapToInt(text -> text.length).max().orElseThrow();
+        if (longest > open.spec().shape().maxPositions()) {
+            throw RunException.input(
+                    "Cannot score %d tokens: value model %s has a context length of %d (lower max-tokens)",
+                    longest, model, open.spec().shape().maxPositions());
+        }
+        int[] shared = Arrays.copyOf(
+                texts.get(0),
+                Math.max(
+                        1,
+                        texts.stream()
+                                .mapToInt(text -> sharedLength(texts.get(0), text))
+                                .min()
+                                .orElseThrow()));
+        float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS)
+                .of(
+                        open.policy(),
+                        texts.stream().map(text -> after(shared, text)).toList());
+        return Scores.of(Stream.of(values)
+                .mapToDouble(each -> Logistic.sigmoid(each[0][each[0].length - 1]))
+                .toArray());
+    }
+
+    /** Returns a sequence's tokens, at least two, without the suffix that it has in common with an ending. */
+    private static int[] tokens(TrainingSequence reply, int[] ending) {
+        int[] all = IntStream.concat(IntStream.of(reply.promptTokens()), IntStream.of(reply.tokens()))
+                .toArray();
+        int cut = 0;
+        while (cut < ending.length
+                && cut + 2 < all.length
+                && all[all.length - 1 - cut] == ending[ending.length - 1 - cut]) {
+            cut++;
+        }
+        return Arrays.copyOf(all, all.length - cut);
+    }
+
+    /** Leaves each text at least one token of its own. */
+    private static int sharedLength(int[] first, int[] text) {
+        int mismatch = Arrays.mismatch(first, text);
+        return Math.min(mismatch < 0 ? text.length : mismatch, text.length - 1);
+    }
+
+    private static TrainingSequence after(int[] shared, int[] text) {
+        int length = text.length - shared.length;
+        boolean[] trained = new boolean[length];
+        Arrays.fill(trained, true);
+        int[] prompt = text[0] == shared[0] ? shared : Arrays.copyOf(text, shared.length);
+        return new TrainingSequence(
+                prompt,
+                Arrays.copyOfRange(text, shared.length, text.length),
+                new float[length],
+                new float[length],
+                trained);
+    }
+
+    @Override
+    public Optional<JudgeModel> asked() {
+        return Optional.of(new JudgeModel(
+                model, JudgeModel.Answer.VALUES, ModelReward.Prompting.AUTO, Map.of(), precision, threads));
+    }
+
+    @Override
+    public void validate(ModelSpec spec) {
+        if (spec.shape().isEncoder() || spec.shape().values() != 1) {
+            throw RunException.input(
+                    "Cannot use %s as a value model: it must be a decoder with one output (train one with the method"
+                            + " vas, or set type: model)",
+                    model);
+        }
+    }
+
+    @Override
+    public Reward asking(UnaryOperator<String> found) {
+        return new ValueReward(found.apply(model), precision, threads);
+    }
+
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of();
+    }
+
+    @Override
+    public Kind kind() {
+        return Kind.LEARNED_SCORE;
+    }
+
+    @Override
+    public boolean hasTimeLimit() {
+        return false;
+    }
+}

@@ -1,0 +1,36 @@
+"""Converts the arguments of `transform` that select a sampler and its reward."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from pyspark.sql import SparkSession
+
+from waggle._jvm import java
+from waggle._keys import as_json, kebab
+from waggle._params import ArgumentError, plain
+
+Sampler = str | Mapping[str, Any]
+
+
+def sampler_spec(spark: SparkSession, sampler: Sampler | None, labels: Sequence[str] | None) -> str | None:
+    """Returns the JVM's YAML for a sampler. Labels without a sampler select beam search, which returns the most likely one."""
+    if labels is None:
+        return sampler if sampler is None or isinstance(sampler, str) else _yaml(spark, "sampler", plain(sampler))
+    if isinstance(labels, str) or not all(isinstance(label, str) for label in labels):
+        raise ArgumentError(f"Invalid labels: {labels!r} (must be a list of strings)")
+    keys = {"type": sampler} if isinstance(sampler, str) else plain(sampler or {})
+    return _yaml(spark, "sampler", {"type": "label-beams"} | keys | {"labels": list(labels)})
+
+
+def reward_spec(spark: SparkSession, reward: Any, folder: Path) -> str:
+    """Returns the JVM's YAML for a reward as trainers take it, or an empty string for None. Code is written to the folder."""
+    from waggle import _rewards  # It imports Model, which imports this module.
+
+    return "" if reward is None else _yaml(spark, "reward", {"rewards": _rewards.channels(_rewards.checked(reward), folder)})
+
+
+def _yaml(spark: SparkSession, keyword: str, keys: Any) -> str:
+    return as_json(keyword, kebab(keys, set(java(spark).org.waggle.driver.table.TableTraining.keywords().namedMaps())))
