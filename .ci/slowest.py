@@ -19,6 +19,8 @@ def durations(report: Path) -> Iterator[tuple[str, float]]:
 def main() -> None:
     seconds: defaultdict[str, float] = defaultdict(float)
     for report in Path(__file__).parent.parent.glob("**/target/*-reports/TEST-*.xml"):
+        if report.stat().st_size == 0:  # A killed JVM or a full disk leaves one; the summary must still be printed.
+            continue
         for name, duration in durations(report):
             seconds[name] += duration
     print("The ten slowest test classes:")

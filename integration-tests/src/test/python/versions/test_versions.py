@@ -29,10 +29,10 @@ def in_parallel(*jobs):
 
 
 def install(venv: Path, *requirements: str | Path) -> Path:
-    """Creates a virtual environment and installs the requirements one after another."""
+    """Creates a virtual environment and installs the requirements one after another. A cache would keep 5 GB of builds."""
     run(sys.executable, "-m", "venv", "--without-pip", venv, cwd=venv)
     for requirement in requirements:
-        run(sys.executable, "-m", "uv", "pip", "install", "--python", venv, requirement, cwd=venv)
+        run(sys.executable, "-m", "uv", "pip", "install", "--no-cache", "--python", venv, requirement, cwd=venv)
     return venv
 
 
