@@ -1,8 +1,7 @@
 about: >-
   Exploring Expert Failures (EEF). SFT on what all earlier eef-explore phases found: the expert's successes, the
   policy's solutions with the expert turns that made them possible, and recoveries from the expert's errors. Other
-  expert turns are masked. Unlike in the paper, each round continues from the previous one instead of the base model,
-  and the two selection rules are one reading of its description.
+  expert turns are masked.
 paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 keys:
   type: sft

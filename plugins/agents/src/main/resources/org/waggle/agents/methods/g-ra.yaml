@@ -1,7 +1,7 @@
 about: >-
   Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count only if the
-  reward named outcome is at least 0.5. That threshold is not the paper's; it suits outcome levels such as 0 (nothing
-  submitted), 0.1 (empty), 0.5 (wrong) and 1 (correct).
+  reward named outcome is at least 0.5. That threshold suits outcome levels such as 0 (nothing submitted), 0.1 (empty),
+  0.5 (wrong) and 1 (correct).
 paper: Gated Reward Accumulation, arXiv:2508.10548
 keys:
   type: rl

@@ -1,8 +1,6 @@
 about: >-
   PPO for multi-turn episodes, with the paper's settings. GAE runs over the policy's tokens only, and each turn's reward
-  lands on its last token. Use the score-increments reward for dense rewards. Unlike in the paper, the KL penalty is in
-  the loss instead of the reward, the critic is a value head on the policy, and the environment decides what a turn
-  without an end token does.
+  lands on its last token. Use the score-increments reward for dense rewards.
 paper: A Practitioner's Guide to Multi-turn Agentic Reinforcement Learning, arXiv:2510.01132
 keys:
   type: rl

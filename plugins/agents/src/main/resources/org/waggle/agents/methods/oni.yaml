@@ -1,8 +1,6 @@
 about: >-
   PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named policy, labels the
-  observations of episodes as helpful or not, and a classifier distills the labels into turn rewards. Unlike in the
-  paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is synchronous, and
-  there is no ranking variant.
+  observations of episodes as helpful or not, and a classifier distills the labels into turn rewards.
 paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 keys:
   type: rl

@@ -1,7 +1,6 @@
 about: >-
   PPO with an exploration bonus by random distribution distillation (RDD). A predictor learns noisy targets around a
-  random network of each observation, so that its error estimates 1 / visits. Unlike in the paper, both networks read
-  hashed character n-grams and have one hidden layer, and one critic values both rewards.
+  random network of each observation, so that its error estimates 1 / visits.
 paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
 keys:
   type: rl

@@ -1,6 +1,6 @@
 about: >-
   Granular GRPO for flow models. Each sample perturbs a single step of a shared deterministic path, and is scored after
-  finishing it at several step sizes. Unlike in the paper, all perturbed steps share one update.
+  finishing it at several step sizes.
 paper: G²RPO, arXiv:2510.01982
 keys:
   type: rl

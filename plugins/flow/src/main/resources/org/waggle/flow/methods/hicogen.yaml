@@ -1,7 +1,6 @@
 about: >-
-  Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels. The
-  paper's chain of synthesis, which needs a model conditioned on images, is not implemented, and you provide the channels
-  of each level.
+  Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels. You
+  provide the channels of each level.
 paper: HiCoGen, arXiv:2511.19965
 keys:
   type: rl

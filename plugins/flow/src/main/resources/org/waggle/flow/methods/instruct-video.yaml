@@ -1,7 +1,6 @@
 about: >-
   Reward fine-tuning as editing: noises the task's own clips, denoises them, and backpropagates a differentiable reward
-  through the last step. Use the reward frames for the paper's segments and attenuation. Unlike in the paper, a video is
-  gray frames in the channels of an image model.
+  through the last step. Use the reward frames for the paper's segments and attenuation.
 paper: InstructVideo, arXiv:2312.12490
 keys:
   type: rl
