@@ -32,6 +32,7 @@ public final class TestbedsPlugin implements Plugin {
                 .add(Reward.class, "gold-values", GoldValues.class)
                 .add(Task.class, "running-sums", RunningSums.class)
                 .add(Task.class, "tool-calls", ToolRequests.class)
+                .add(Task.class, "typos", Typos.class)
                 .add(Reward.class, "tool-calls", ToolCalls.class);
     }
 

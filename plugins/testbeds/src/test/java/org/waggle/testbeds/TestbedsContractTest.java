@@ -41,6 +41,7 @@ class TestbedsContractTest {
             new LetterPreferences(2, "{letters}: ", 0, 400, 0.5),
             new GoldLetters(),
             new RunningSums(4, "{sum}=", 0.1, 9, 90, 0.2),
+            new Typos("abcdefgh", 4, "{word}=", 0.9, 90, 0.2),
             new ToolRequests(1, "{request}=", 0.5, 90, 0.2),
             new ToolRequests(3, "{tools} {request}", 0, 400, 0.5),
             new Corpus(new Instructions(1, "abc", 20, "{letters}: {constraints}", 0, 400, 0.5), 0.3),
