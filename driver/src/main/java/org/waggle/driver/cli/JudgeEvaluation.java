@@ -34,10 +34,12 @@ record JudgeEvaluation(
      * How well the judge ranks the answers of a file, as a person or a program reads it.
      *
      * @param threshold score from which an answer is taken for right, if that is measured too
+     * @param comparesFilters whether the filters of PF-PPO are compared too
      */
-    String ranked(Path file, OptionalDouble threshold) {
-        SortedMap<String, Measurement> measured =
-                new RankedAnswers(file, options.judge().map(this::judge), threshold).measured(System.err::print);
+    String ranked(Path file, OptionalDouble threshold, boolean comparesFilters) {
+        SortedMap<String, Measurement> measured = new RankedAnswers(
+                        file, options.judge().map(this::judge), threshold, comparesFilters)
+                .measured(System.err::print);
         return options.json() ? Measurements.means(measured) : Measurements.table(measured);
     }
 

@@ -18,6 +18,7 @@ import picocli.CommandLine.ParseResult;
 final class JudgeOptions {
     private static final String RANKED = "--ranked";
     private static final String FOOL = "--fool";
+    private static final String FILTERS = "--filters";
     private static final String REWARD = "--reward";
 
     private static final Set<String> ANYWHERE = Set.of("--json", "--seed", "--jars", Failures.STACKTRACE);
@@ -40,6 +41,16 @@ final class JudgeOptions {
                     + " answers on the problems of --task.")
     private boolean fool;
 
+    @Option(
+            names = FILTERS,
+            description = "With --ranked, also reports for each filter of PF-PPO how well scores predict correctness"
+                    + " among the completions that it selects (R²).")
+    private boolean filters;
+
+    boolean comparesFilters() {
+        return filters;
+    }
+
     /** The file of answers that are ranked. */
     Optional<Path> ranked() {
         return Optional.ofNullable(ranked);
@@ -54,18 +65,21 @@ final class JudgeOptions {
 
     /** Whether a judge is measured. */
     boolean isGiven() {
-        return ranked != null || fool;
+        return ranked != null || fool || filters;
     }
 
     /** Refuses what goes with a model or with another measurement: nobody should think that it counted. */
     void check(CommandSpec command) {
         ParseResult parsed = command.commandLine().getParseResult();
+        if (ranked == null && !fool) {
+            throw RunException.input("Missing value: %s (%s reads its scores from that file)", RANKED, FILTERS);
+        }
         if (ranked == null) {
             refuse(parsed, FOOL, Stream.of(Set.of(FOOL), OF_A_REWARD, OF_A_TASK));
         } else if (parsed.hasMatchedOption(REWARD)) {
-            refuse(parsed, RANKED, Stream.of(Set.of(RANKED, THRESHOLD), OF_A_REWARD));
+            refuse(parsed, RANKED, Stream.of(Set.of(RANKED, THRESHOLD, FILTERS), OF_A_REWARD));
         } else {
-            refuse(parsed, RANKED + " without " + REWARD, Stream.of(Set.of(RANKED, THRESHOLD)));
+            refuse(parsed, RANKED + " without " + REWARD, Stream.of(Set.of(RANKED, THRESHOLD, FILTERS)));
         }
     }
 

@@ -25,8 +25,9 @@ import org.waggle.executor.task.RowTask;
  *     "right": [0]}} and whatever else its rewards read
  * @param judge scores the answers; empty where the file says the scores
  * @param threshold score from which an answer is taken for right; empty where answers are only ranked
+ * @param comparesFilters whether to measure {@link FilterReliability} too
  */
-public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDouble threshold) {
+public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDouble threshold, boolean comparesFilters) {
     private static final String SCORES = "scores";
     private static final String COMPLETIONS = "completions";
     private static final String RIGHT = "right";
@@ -34,25 +35,35 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
     /**
      * Metrics of {@link Ranking} over all problems. With a threshold also {@code agreement}, the share of a problem's
      * answers that are taken for what they are, and {@code always_wrong}, the same of a judge that accepts nothing;
-     * then a problem may have right answers alone, or none.
+     * then, and when comparing filters, a problem may have right answers alone, or none.
      *
      * @throws RunException for a line that can't be measured, with its number
      */
     public SortedMap<String, Measurement> measured(Consumer<String> log) {
         List<SortedMap<String, Double>> problems = new ArrayList<>();
         Unscored unscored = new Unscored();
-        JsonLine.each(file, line -> problems.add(metrics(line, unscored)));
+        FilterReliability filters = new FilterReliability();
+        JsonLine.each(file, line -> {
+            boolean[] right = right(line, list(line, answers()).size());
+            double[] scores = judge.map(it -> unscored.scores(judged(line, it), ", " + line.place()))
+                    .orElseGet(() -> scores(line));
+            problems.add(metrics(scores, right));
+            if (comparesFilters) {
+                filters.add(scores, right);
+            }
+        });
         if (problems.isEmpty()) {
             throw RunException.input("Cannot evaluate %s: it is empty (must have a line for each problem)", file);
         }
         log.accept(unscored.told());
-        return Measurement.over(problems);
+        SortedMap<String, Measurement> measured = Measurement.over(problems);
+        if (comparesFilters) {
+            measured.putAll(filters.measured());
+        }
+        return measured;
     }
 
-    private SortedMap<String, Double> metrics(JsonLine line, Unscored unscored) {
-        boolean[] right = right(line, list(line, answers()).size());
-        double[] scores = judge.map(it -> unscored.scores(judged(line, it), ", " + line.place()))
-                .orElseGet(() -> scores(line));
+    private SortedMap<String, Double> metrics(double[] scores, boolean[] right) {
         double[] ofRight = scores(scores, place -> right[place]);
         double[] ofWrong = scores(scores, place -> !right[place]);
         SortedMap<String, Double> metrics =
@@ -120,7 +131,7 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
             right[place.intValue()] = true;
         }
         long count = IntStream.range(0, answers).filter(place -> right[place]).count();
-        if (answers == 0 || (threshold.isEmpty() && (count == 0 || count == answers))) {
+        if (answers == 0 || (threshold.isEmpty() && !comparesFilters && (count == 0 || count == answers))) {
             throw line.invalid(
                     RIGHT,
                     places,

@@ -60,6 +60,20 @@ class RankedAnswersTest {
     }
 
     @Test
+    void aFilterThatSkipsAnUnreliableMiddleHasAHigherRSquared() throws IOException {
+        // Scores 0, 1, 2 are correct in 0, 1, 1 of the cases. With equal weights R² is 3/4; with the weights 1/4, 1/4
+        // and 1/2 it is (5/16)² / (11/16 × 3/16). Two points lie on a line.
+        String file = file("{'scores': [0, 1, 2], 'right': [1, 2]}\n".repeat(2));
+
+        JsonNode measured = json(ranked(file, "--filters", "--json"));
+
+        assertThat(measured.path("r2/all").doubleValue()).isEqualTo(0.75, within(1e-12));
+        assertThat(measured.path("r2/best-and-random").doubleValue()).isEqualTo(25.0 / 33, within(1e-12));
+        assertThat(measured.path("r2/best-and-worst").doubleValue()).isEqualTo(1, within(1e-12));
+        assertThat(Said.to("", "evaluate", "--filters").err()).contains("Missing value: --ranked");
+    }
+
+    @Test
     void aThresholdTellsHowManyAnswersAreTakenForWhatTheyAre() throws IOException {
         String file = file("{'scores': [1, -1, 2], 'right': [0]}\n{'scores': [1], 'right': [0]}\n");
 
@@ -73,9 +87,9 @@ class RankedAnswersTest {
     @Test
     void anAnswerWhoseVerdictCannotBeReadRanksLast() throws IOException {
         String file = file("""
-                {'prompt': '3+4=', 'completions': ['7', 'x', '8'], 'right': [0]}
-                {'prompt': '3+4=', 'completions': ['x', '8'], 'right': [0]}
-                """);
+            {'prompt': '3+4=', 'completions': ['7', 'x', '8'], 'right': [0]}
+            {'prompt': '3+4=', 'completions': ['x', '8'], 'right': [0]}
+            """);
         try (ChatServer server =
                 ChatServer.saying(asked -> asked.contains("\n7\n") ? "yes" : asked.contains("\nx\n") ? "?" : "no")) {
             Said said = ranked(file, "--reward", server.judge(""));
@@ -84,8 +98,8 @@ class RankedAnswersTest {
                             "accuracy                         0.5000 ± 0.5000",
                             "mrr                              0.7500 ± 0.2500");
             assertThat(said.err())
-                    .contains(
-                            "2 of 5 answers have no score and rank last, the first because: Cannot read the judge's verdict");
+                    .contains("2 of 5 answers have no score and rank last, the first because: Cannot read the judge's"
+                            + " verdict");
 
             String none = file("{'prompt': '3+4=', 'completions': ['x', 'x'], 'right': [0]}\n");
             assertThat(ranked(none, "--reward", server.judge("")).err())
@@ -99,10 +113,10 @@ class RankedAnswersTest {
 
         // Of 1 and 0 the deviation is √½, divided by √2; of 1 and ½ it is half of that.
         assertThat(ranked(file)).isEqualTo(new Said(0, """
-                        accuracy                         0.5000 ± 0.5000
-                        accuracy_with_ties               0.5000 ± 0.5000
-                        mrr                              0.7500 ± 0.2500
-                        """, ""));
+            accuracy                         0.5000 ± 0.5000
+            accuracy_with_ties               0.5000 ± 0.5000
+            mrr                              0.7500 ± 0.2500
+            """, ""));
     }
 
     @Test
@@ -116,9 +130,9 @@ class RankedAnswersTest {
     @Test
     void aRewardJudgesCompletions() throws IOException {
         String file = file("""
-                {'prompt': '1+1=', 'completions': ['3', '2', '4'], 'right': [1], 'answer': 2, 'scores': [1, 2, 3]}
-                {'prompt': '2+2=', 'completions': ['4', '5'], 'right': [1], 'answer': '4', 'source': 'mine'}
-                """);
+            {'prompt': '1+1=', 'completions': ['3', '2', '4'], 'right': [1], 'answer': 2, 'scores': [1, 2, 3]}
+            {'prompt': '2+2=', 'completions': ['4', '5'], 'right': [1], 'answer': '4', 'source': 'mine'}
+            """);
 
         JsonNode measured = json(ranked(file, "--reward", "exact-match", "--json"));
 
@@ -144,9 +158,9 @@ class RankedAnswersTest {
     void severalRewardsAreComposedUnlessOneIsMeant() throws IOException {
         String file = file("{'prompt': 'a', 'completions': ['x', 'yy'], 'right': [0], 'answer': 'x'}");
         String rewards = """
-                rewards: {right: exact-match, long: {type: regex, pattern: ..}}
-                composer: {type: weighted-sum, weights: {right: 1, long: 2}}
-                """;
+            rewards: {right: exact-match, long: {type: regex, pattern: ..}}
+            composer: {type: weighted-sum, weights: {right: 1, long: 2}}
+            """;
 
         assertThat(json(ranked(file, "--reward", rewards, "--json"))
                         .path("accuracy")
@@ -160,20 +174,20 @@ class RankedAnswersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {'right': [0]}                        | Missing value: scores (one score per completion; or set --reward SPEC to score completions), LINE
-            {'scores': [2, 1]}                    | Missing value: right (zero-based indices of the correct completions), LINE
-            {'scores': [2, 1], 'right': 0}        | Invalid right: 0 (must be a list), LINE
-            {'scores': [2, 1], 'right': [2]}      | Invalid right: 2 (must be an index in [0, 2)), LINE
-            {'scores': [2, 1], 'right': [-1]}     | Invalid right: -1 (must be an index in [0, 2)), LINE
-            {'scores': [2, 1], 'right': [0.5]}    | Invalid right: 0.5 (must be an index in [0, 2)), LINE
-            {'scores': [2, 1], 'right': []}       | Invalid right: [] (0 of 2 answers are correct, must be at least 1 and not all), LINE
-            {'scores': [2, 1], 'right': [0, 1]}   | Invalid right: [0,1] (2 of 2 answers are correct, must be at least 1 and not all), LINE
-            {'scores': [], 'right': []}           | Invalid right: [] (0 of 0 answers are correct, must be at least 1 and not all), LINE
-            {'scores': [2, [1]], 'right': [0]}    | Invalid scores[1]: [1] (must be a finite number), LINE
-            {'scores': [2, 1e999], 'right': [0]}  | Invalid scores[1]: "Infinity" (must be a finite number), LINE
-            {'scores': [2, NaN], 'right': [0]}    | Cannot read LINE: it is not JSON (JSON has neither NaN nor Infinity: write a finite number, or remove the line)
-            [2, 1]                                | Cannot read LINE: it is not a JSON object (must be {…})
-            """)
+        {'right': [0]}                        | Missing value: scores (one score per completion; or set --reward SPEC to score completions), LINE
+        {'scores': [2, 1]}                    | Missing value: right (zero-based indices of the correct completions), LINE
+        {'scores': [2, 1], 'right': 0}        | Invalid right: 0 (must be a list), LINE
+        {'scores': [2, 1], 'right': [2]}      | Invalid right: 2 (must be an index in [0, 2)), LINE
+        {'scores': [2, 1], 'right': [-1]}     | Invalid right: -1 (must be an index in [0, 2)), LINE
+        {'scores': [2, 1], 'right': [0.5]}    | Invalid right: 0.5 (must be an index in [0, 2)), LINE
+        {'scores': [2, 1], 'right': []}       | Invalid right: [] (0 of 2 answers are correct, must be at least 1 and not all), LINE
+        {'scores': [2, 1], 'right': [0, 1]}   | Invalid right: [0,1] (2 of 2 answers are correct, must be at least 1 and not all), LINE
+        {'scores': [], 'right': []}           | Invalid right: [] (0 of 0 answers are correct, must be at least 1 and not all), LINE
+        {'scores': [2, [1]], 'right': [0]}    | Invalid scores[1]: [1] (must be a finite number), LINE
+        {'scores': [2, 1e999], 'right': [0]}  | Invalid scores[1]: "Infinity" (must be a finite number), LINE
+        {'scores': [2, NaN], 'right': [0]}    | Cannot read LINE: it is not JSON (JSON has neither NaN nor Infinity: write a finite number, or remove the line)
+        [2, 1]                                | Cannot read LINE: it is not a JSON object (must be {…})
+        """)
     void aLineThatCannotBeMeasuredIsRefused(String line, String message) throws IOException {
         String file = file("{'scores': [2, 1], 'right': [0]}\n\n" + line);
 
@@ -183,10 +197,10 @@ class RankedAnswersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {'completions': ['1', '2'], 'right': [0]}            | Missing value: prompt (the prompt of the completions), LINE
-            {'prompt': '', 'scores': [2, 1], 'right': [0]}       | Missing value: completions (a list of strings; to read scores instead, omit --reward), LINE
-            {'prompt': '', 'completions': ['1', 2], 'right': [0]}| Invalid completions[1]: 2 (must be text), LINE
-            """)
+        {'completions': ['1', '2'], 'right': [0]}            | Missing value: prompt (the prompt of the completions), LINE
+        {'prompt': '', 'scores': [2, 1], 'right': [0]}       | Missing value: completions (a list of strings; to read scores instead, omit --reward), LINE
+        {'prompt': '', 'completions': ['1', 2], 'right': [0]}| Invalid completions[1]: 2 (must be text), LINE
+        """)
     void aLineThatCannotBeJudgedIsRefused(String line, String message) throws IOException {
         String file = file(line);
 
@@ -212,11 +226,11 @@ class RankedAnswersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            runs/a                         ; Invalid RUN|DIR: cannot be combined with --ranked without --reward
-            --task=addition                ; Invalid --task: cannot be combined with --ranked without --reward
-            --model=runs/a                 ; Invalid --model: cannot be combined with --ranked without --reward
-            --reward=math --fool           ; Invalid --fool: cannot be combined with --ranked
-            """)
+        runs/a                         ; Invalid RUN|DIR: cannot be combined with --ranked without --reward
+        --task=addition                ; Invalid --task: cannot be combined with --ranked without --reward
+        --model=runs/a                 ; Invalid --model: cannot be combined with --ranked without --reward
+        --reward=math --fool           ; Invalid --fool: cannot be combined with --ranked
+        """)
     void whatWouldNotCountIsRefused(String options, String message) {
         assertThat(ranked("none.jsonl", options.split(" "))).isEqualTo(new Said(2, "", "waggle: " + message + "\n"));
     }
