@@ -99,6 +99,15 @@ def test_reward(launch):
     assert [row["reward"] for row in from_jsonl(launch("reward", "math", rows=rows))] == [1, 0]
 
 
+def test_curate(launch, tmp_path):
+    rows = [{"prompt": "2+2=", "chosen": chosen, "rejected": rejected, "answer": "4"} for chosen, rejected in ("45", "54")]
+    (tmp_path / "pairs.jsonl").write_text(to_jsonl(rows))
+
+    assert "flipped" in launch("curate", "pairs.jsonl", "--reward", "exact-match", "--out", "curated", *SPARK)
+    kept = from_jsonl("".join(part.read_text() for part in sorted(tmp_path.glob("curated/kept/*.jsonl"))))
+    assert [row["chosen"] for row in kept] == ["4", "4"]
+
+
 def test_export(launch, trained, tmp_path):
     launch("export", trained, "--out", "model")
 

@@ -61,7 +61,7 @@ final class Examples {
         TrainingSequence other = sequence(new int[] {9}, 0);
         GroupId group = new GroupId(1, 0, 4);
         return List.of(
-                new TrainingItem(group, new int[] {2, 0}, List.of(chosen, rejected), 0.5, 1),
+                new TrainingItem(group, new int[] {2, 0}, List.of(chosen, rejected), 0.5, 1, 2.5),
                 new TrainingItem(group, new int[0], List.of(), 1, 0.25),
                 new TrainingItem(group, new int[] {1}, List.of(chosen), -1, 1),
                 new TrainingItem(new GroupId(1, 0, 5), new int[] {6}, List.of(other), 1, 1));

@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
             LogprobsCommand.class,
             TokenizeCommand.class,
             RewardCommand.class,
+            CurateCommand.class,
             ExportCommand.class,
             CompareCommand.class,
             ReportCommand.class,

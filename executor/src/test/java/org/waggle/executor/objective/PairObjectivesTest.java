@@ -70,6 +70,29 @@ class PairObjectivesTest {
     }
 
     @Test
+    void theLikelihoodTermRaisesOnlyTheChosenTokens() {
+        // Their mean log-probability is -1, over two tokens.
+        double wrong = 1 / (1 + Math.E);
+        assertPair(loss(new Dpo(0.5, false, 0.2), 1), -Math.log(1 - wrong) + 0.2, -0.5 * wrong - 0.1, 0.5 * wrong);
+    }
+
+    private static TokenArrays scored(float score) {
+        float[] none = new float[1];
+        return new TokenArrays(none, none, none, none, none, new boolean[] {true}, new float[][] {{0, score}});
+    }
+
+    @Test
+    void aRewardModelThatJustMeetsTheMarginIsAtChance() {
+        TrainingItem item = new TrainingItem(new GroupId(1, 0, 3), new int[] {0, 1}, List.of(), 1, 1, 2);
+
+        ItemLoss loss = new BradleyTerry().loss(item, List.of(scored(3), scored(1)), TWO_ITEMS);
+
+        assertThat(loss.loss()).isCloseTo(Math.log(2) / 2, within(1e-9));
+        assertThat(loss.derivatives().get(0).values()[0]).containsExactly(0, -0.25f);
+        assertThat(mean(loss, "rewards/accuracies")).isEqualTo(1);
+    }
+
+    @Test
     void aDoubtfulLabelPullsBothWays() {
         // Equal doubt: the slope is 0.5 × (σ(1) - 0.5).
         double slope = 0.5 * (1 / (1 + Math.exp(-1)) - 0.5);
@@ -163,8 +186,8 @@ class PairObjectivesTest {
     void whatIsNoPairIsRefused() {
         assertThatThrownBy(() -> new Slic(1).loss(item(1, 1), List.of(side(-1, -1)), TWO_ITEMS))
                 .isInstanceOf(RunException.class)
-                .hasMessage(
-                        "Invalid training item of group s000001-n0-g00003: 1 sequences (must be 2: chosen and rejected)");
+                .hasMessage("Invalid training item of group s000001-n0-g00003: 1 sequences (must be 2: chosen and"
+                        + " rejected)");
     }
 
     @Test

@@ -1,0 +1,74 @@
+package org.waggle.driver.curation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.evaluation.TextScorer;
+import org.waggle.driver.spark.HubShipping;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.reward.judge.LoadedModel;
+import org.waggle.executor.score.ScoreWorker;
+
+/**
+ * The rewards of a curation, ready for executors.
+ *
+ * @param workers in the order of {@link Criteria#rewards}
+ * @param models the models that they load, without weights
+ */
+record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
+    /**
+     * Reads and validates the rewards' models.
+     *
+     * @throws org.waggle.common.failure.RunException if one is missing or does not fit its reward
+     */
+    static CurationRewards of(Criteria criteria, Storage storage, int timeoutSeconds) {
+        List<Model> models = criteria.rewards().stream()
+                .flatMap(recipe -> LoadedModel.of(recipe).stream())
+                .map(loaded -> loaded.validated(storage))
+                .toList();
+        List<ScoreWorker> workers = criteria.rewards().stream()
+                .map(recipe -> TextScorer.of(
+                        qualified(recipe, storage), timeoutSeconds, FailedReward.DROP, new Seed(0), text -> new int[0]))
+                .map(TextScorer::rewards)
+                .toList();
+        return new CurationRewards(workers, models);
+    }
+
+    /** Executors have another working directory. */
+    private static RewardRecipe qualified(RewardRecipe recipe, Storage storage) {
+        Map<String, Reward> rewards = recipe.channels();
+        rewards.replaceAll((name, reward) -> reward.asking(model -> {
+            Path folder = storage.qualified(model);
+            return storage.exists(folder) ? folder.toString() : model;
+        }));
+        return new RewardRecipe(rewards, recipe.composer());
+    }
+
+    /** Returns the channels of all rewards, under distinct names. */
+    Map<String, Reward> channels() {
+        Map<String, Reward> channels = new TreeMap<>();
+        workers.forEach(worker ->
+                worker.channels().rewards().forEach((name, reward) -> channels.put(channels.size() + name, reward)));
+        return channels;
+    }
+
+    /** Returns whether rows may be read as conversations; a model with plain prompts was trained on their text. */
+    boolean readConversations() {
+        return models.stream()
+                .map(Model::spec)
+                .allMatch(spec -> spec.prompts() instanceof PromptRecipe.Chat
+                        || spec.shape().isEncoder());
+    }
+
+    void ship(JavaSparkContext spark) {
+        models.forEach(model -> HubShipping.ship(spark, model));
+    }
+}

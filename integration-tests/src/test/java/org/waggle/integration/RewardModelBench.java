@@ -1,0 +1,94 @@
+package org.waggle.integration;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.waggle.integration.LetterPairs.ensemble;
+import static org.waggle.integration.LetterPairs.reward;
+import static org.waggle.integration.LetterPairs.scoring;
+import static org.waggle.integration.LetterPairs.trained;
+import static org.waggle.integration.LetterPairs.training;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Appends the figures on uncertainty and curation in docs/results/reward-modeling.md to the file {@code waggle.bench}.
+ */
+@ExtendWith(SharedSpark.class)
+class RewardModelBench {
+    private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
+    private static final int TESTED = 1024;
+    private static final int STRATA = 20;
+    private static final double NOISE = 0.2;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void uncertainty(long seed, @TempDir Path folder) throws IOException {
+        LetterPairs letters = new LetterPairs(folder, seed);
+        String test = letters.write("test", TESTED, 0);
+        List<String> phases = new ArrayList<>();
+        MEMBERS.forEach(member -> phases.add(training(member, 40, 64, "")));
+        phases.add(training("heads", 40, 64, "objective: {heads: 8}"));
+        phases.add(scoring("of-ensemble", test, TESTED, ensemble(MEMBERS)));
+        phases.add(scoring("of-heads", test, TESTED, reward("heads")));
+        Path run = letters.train("run", letters.write("train", 1024, 0), with(MEMBERS, "heads"), phases);
+
+        log(seed, "ensemble", LetterPairs.pairs(run, "of-ensemble"));
+        log(seed, "member", LetterPairs.pairsOfOneMember(run, "of-ensemble"));
+        log(seed, "heads", LetterPairs.pairs(run, "of-heads"));
+    }
+
+    private static void log(long seed, String ranker, List<Row> rows) throws IOException {
+        Misranked pairs = new Misranked(rows);
+        log(seed, ranker + " accuracy", pairs.accuracy());
+        log(seed, ranker + " margin", pairs.auroc(Misranked::smallMargin));
+        for (String column : List.of("bald", "disagreement")) {
+            log(seed, ranker + " " + column, pairs.auroc(Misranked.column(column)));
+            log(seed, ranker + " " + column + " at equal margin", pairs.auroc(Misranked.column(column), STRATA));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void curation(long seed, @TempDir Path folder) throws IOException {
+        LetterPairs letters = new LetterPairs(folder, seed);
+        List<String> phases = new ArrayList<>();
+        MEMBERS.forEach(member -> phases.add(training(member, 32, 64, "")));
+        phases.add(training("gold", 24, 64, "task: " + letters.write("verified", 256, 0)));
+        Path run = letters.train("scorers", letters.write("noisy", 2048, NOISE), with(MEMBERS, "gold"), phases);
+        String members =
+                ensemble(MEMBERS.stream().map(member -> trained(run, member)).toList());
+        // The first pairs of those that the members were trained on.
+        String noisy = letters.write("noisy", 512, NOISE);
+
+        for (Curated curated : List.of(
+                letters.curate(noisy, "strength", "--reward", members),
+                letters.curate(noisy, "consistency", "--reward", members, "--gold", reward(trained(run, "gold"))))) {
+            String name = curated.folder().getFileName().toString();
+            Curated.Noise noise = curated.noise();
+            log(seed, name + " precision", noise.precision());
+            log(seed, name + " recall", noise.recall());
+            log(seed, name + " remaining", noise.remaining());
+            log(seed, name + " kept", noise.kept());
+        }
+    }
+
+    private static List<String> with(List<String> models, String other) {
+        return Stream.concat(models.stream(), Stream.of(other)).toList();
+    }
+
+    private static void log(long seed, String name, double value) throws IOException {
+        String line = String.format(Locale.ROOT, "%s\t%d\t%.4f%n", name, seed, value);
+        Files.writeString(Path.of(System.getProperty("waggle.bench")), line, CREATE, APPEND);
+    }
+}
