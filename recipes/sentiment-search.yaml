@@ -15,7 +15,7 @@ evaluators:
     threshold: 0
     problems: 32
     samples: 2
-    sampler: {settings: &settings {min-tokens: 16, max-tokens: 16}}
+    sampler: {type: plain, settings: &settings {min-tokens: 16, max-tokens: 16}}
   best-of-8: {<<: *evaluator, sampler: {type: best-of-n, n: 8, channel: positive, settings: *settings}}
   fk-steering: {<<: *evaluator, sampler: {type: fk-steering, lambda: 2, channel: positive, settings: *settings}}
   early-rejection:

@@ -1,12 +1,15 @@
 """Guided decoding of a chat model against transformers."""
 
 import json
+import re
+import shlex
 
 import pytest
 import torch
-from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer
+from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer, pipeline
 
 from support.chat_models import CHATML
+from support.cli import ROOT
 
 SYSTEM = "Name the topic of the message."
 MESSAGE = "The striker scored twice and the home team won the cup."
@@ -77,3 +80,13 @@ def test_greedy_vas_follows_the_values_of_whole_forward_passes(waggle, tmp_path)
 
     assert steered == greedy(30).splitlines()
     assert greedy(30) != greedy(0)
+
+
+def test_the_guides_commands(waggle):
+    commands = re.findall(r"```bash\n\./waggle (.*?)```", (ROOT / "docs/search.md").read_text(), re.DOTALL)
+    steered, label = (waggle(*shlex.split(command.replace("\\\n", ""))) for command in commands)
+    classifier = pipeline("text-classification", "distilbert/distilbert-base-uncased-finetuned-sst-2-english")
+
+    assert steered.startswith("The film was")
+    assert classifier(steered)[0]["label"] == "POSITIVE"
+    assert label.strip() in ("Football", "Politics", "Cooking")

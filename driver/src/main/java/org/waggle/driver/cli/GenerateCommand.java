@@ -1,5 +1,6 @@
 package org.waggle.driver.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,12 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Chat;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
@@ -137,7 +140,10 @@ final class GenerateCommand implements Callable<Integer> {
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
                 printSearched(open.search(
-                        problems, samples, draws, search.read(open.policy().spec(), settings, samples, draws)));
+                        asConversations(problems),
+                        samples,
+                        draws,
+                        search.read(open.policy().spec(), settings, samples, draws)));
             } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {
@@ -237,6 +243,26 @@ final class GenerateCommand implements Callable<Integer> {
                 System.out.println(shownBefore(problems.get(i)) + completion.text());
             }
         }
+    }
+
+    /** Puts {@code --chat} and {@code --system} into the problems, where rewards can read them. */
+    private List<Problem> asConversations(List<Problem> problems) {
+        return chats.isEmpty()
+                ? problems
+                : problems.stream()
+                        .map(problem -> new Problem(problem.id(), problem.prompt(), chat(problem), "", Map.of()))
+                        .toList();
+    }
+
+    private Chat chat(Problem problem) {
+        ObjectNode chat = Chats.tree(Chats.of(problem));
+        if (!system.isEmpty()) {
+            chat.withArray(Chats.MESSAGES)
+                    .insertObject(0)
+                    .put(Chats.ROLE, "system")
+                    .put(Chats.CONTENT, system);
+        }
+        return new Chat(chat.toString());
     }
 
     private void printSearched(List<Group> groups) {

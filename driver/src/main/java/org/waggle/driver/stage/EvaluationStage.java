@@ -32,8 +32,6 @@ import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.RowTask;
 
 /**
  * Evaluation: held-out problems sampled as in training, judged and measured where the completions are; the driver gets
@@ -150,14 +148,7 @@ public final class EvaluationStage {
                                 recipe.problems(entry.getValue()),
                                 entry.getValue().problems()))
                 .collect(Collectors.joining(", "));
-        return fewer.isEmpty()
-                ? ""
-                : fewer
-                        + " (the held-out split has no more; %s)"
-                                .formatted(
-                                        DerivedTask.source(recipe.task()) instanceof RowTask
-                                                ? "enlarge it with --set task.held-out=0.3"
-                                                : "the task's keys set its size");
+        return fewer.isEmpty() ? "" : fewer + " (the held-out split has no more; task.held-out sets its size)";
     }
 
     private List<RolloutRequest> requests(int step, Evaluator evaluator) {

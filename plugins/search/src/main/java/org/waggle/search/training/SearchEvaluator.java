@@ -27,7 +27,7 @@ import org.waggle.common.spi.Sampler;
 @Doc("Evaluates completions that a sampler finds: mean-score and pass@1, the sampler's cost, and for ranked"
         + " completions hit@k and ndcg@k.")
 public record SearchEvaluator(
-        @Doc("The sampler. With several rewards, its channel must name the one that guides it.")
+        @Default("plain") @Doc("The sampler. With several rewards, its channel must name the one that guides it.")
         Sampler sampler,
 
         @Default("100") @Doc("Number of held-out examples to evaluate, from the start of the set.")
