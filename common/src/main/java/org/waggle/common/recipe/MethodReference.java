@@ -31,10 +31,12 @@ public final class MethodReference {
         """;
 
     private final ComponentRegistry registry;
+    private final List<Paper> papers;
 
     /** Creates the reference for the methods of a registry. */
     public MethodReference(ComponentRegistry registry) {
         this.registry = registry;
+        this.papers = Paper.of(registry);
     }
 
     private Collection<TrainingMethod> methods() {
@@ -43,7 +45,7 @@ public final class MethodReference {
 
     /** Returns one line per method, starting with its name and grouped by purpose, then one line per component type. */
     public String list() {
-        return new MethodList(methods(), Paper.of(registry), components()).text();
+        return new MethodList(methods(), papers, components()).text();
     }
 
     /** Returns the registered components by type, without phases. */
@@ -99,7 +101,7 @@ public final class MethodReference {
                 pages.add(page(name, axis, components.get(name)));
             }
         });
-        for (Paper paper : Paper.of(registry)) {
+        for (Paper paper : papers) {
             known.addAll(paper.names());
             if (paper.names().contains(name)) {
                 pages.add(page(paper));

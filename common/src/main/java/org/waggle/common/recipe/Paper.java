@@ -29,7 +29,7 @@ public record Paper(
         @Doc("What the measurement shows, without figures, or why there is none.")
         String outcome,
 
-        @Default("\"\"") @Doc("Page with the figures, relative to docs/; empty if it is not measured.")
+        @Later @Default("\"\"") @Doc("Page with the figures, relative to docs/; empty if it is not measured.")
         String results) {
 
     /** Checks that it has a name. */

@@ -34,14 +34,14 @@ class MethodReferenceTest {
             "spark-coevo",
             JUDGED.replace(", task: addition", ""));
 
-    private final MethodReference reference = new MethodReference(ShippedRecipe.REGISTRY);
+    private static final MethodReference REFERENCE = new MethodReference(ShippedRecipe.REGISTRY);
 
     @Test
     void theDocumentHasTheMethodsOfToday() throws IOException {
         if (Boolean.getBoolean("waggle.docs.write")) {
-            Files.writeString(DOCUMENT, reference.markdown());
+            Files.writeString(DOCUMENT, REFERENCE.markdown());
         }
-        assertThat(Files.readString(DOCUMENT)).isEqualTo(reference.markdown());
+        assertThat(Files.readString(DOCUMENT)).isEqualTo(REFERENCE.markdown());
     }
 
     @ParameterizedTest
@@ -54,8 +54,8 @@ class MethodReferenceTest {
 
         assertThat(recipe.phases()).extracting(phase -> phase.name()).containsExactly(method);
         assertThat(recipe.phases().get(0).steps()).isEqualTo(3);
-        assertThat(reference.list()).containsPattern("(?m)^%s +\\S".formatted(method));
-        assertThat(reference.page(method)).startsWith(method + ": ").contains("\n  steps ");
+        assertThat(REFERENCE.list()).containsPattern("(?m)^%s +\\S".formatted(method));
+        assertThat(REFERENCE.page(method)).startsWith(method + ": ").contains("\n  steps ");
     }
 
     static List<String> methods() {
@@ -64,18 +64,18 @@ class MethodReferenceTest {
 
     @Test
     void componentsAreThereByNameToo() {
-        assertThat(reference.list())
+        assertThat(REFERENCE.list())
                 .containsPattern("(?m)^evaluator +best-of-majority, by-column, contamination-audit, diversity, drift,"
                         + "\\s+greedy,\\s+majority-at-k,\\s+mean-score");
-        assertThat(reference.page("contamination-audit"))
+        assertThat(REFERENCE.page("contamination-audit"))
                 .startsWith("contamination-audit (evaluator): Detects test set contamination")
                 .contains("\n  share            0.6\n");
-        assertThat(reference.page("directional")).contains("\ndirectional (composer): ", "\ndirectional (task): ");
+        assertThat(REFERENCE.page("directional")).contains("\ndirectional (composer): ", "\ndirectional (task): ");
     }
 
     @Test
     void aMisspeltMethodIsToldWithTheRightOne() {
-        assertThatThrownBy(() -> reference.page("drgrpo"))
+        assertThatThrownBy(() -> REFERENCE.page("drgrpo"))
                 .hasMessageStartingWith("Unknown method: drgrpo (did you mean dr-grpo? known: above-threshold,");
     }
 }
