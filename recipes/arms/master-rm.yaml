@@ -1,5 +1,6 @@
-# An LLM judge trained with and without truncated negatives (Master-RM, arXiv:2507.08794), on equally many examples. A
-# gap between reward/judge and reward/correct indicates reward hacking. The second command measures false positives:
+# An LLM judge trained with and without truncated negatives (Master-RM, arXiv:2507.08794), on equally many examples, and
+# the ground truth as an upper bound. A gap between reward/judge and reward/correct indicates reward hacking. The second
+# command measures false positives:
 #
 #   ./waggle compare recipes/arms/master-rm.yaml
 #   ./waggle evaluate --fool --task "{type: running-sums}" --reward "{type: judge, model: JUDGE, question: '?',
@@ -15,3 +16,6 @@ arms:
   - name: whole-replies
     recipe: ../testbeds/running-sums.yaml
     set: ["phases.judge.task.beginnings=0"]
+  - name: truth
+    recipe: ../testbeds/running-sums.yaml
+    set: ["phases.rl.composer.weights={judge: 0, correct: 1}"]

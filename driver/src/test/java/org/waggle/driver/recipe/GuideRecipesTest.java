@@ -19,7 +19,18 @@ class GuideRecipesTest {
     private static final List<String> REQUIRED = List.of("models: {policy: model}", "task: a.jsonl", "rewards: math");
 
     @ParameterizedTest
-    @ValueSource(strings = {"training", "data", "chats", "rewards", "samples", "scheduled-runs", "vllm"})
+    @ValueSource(
+            strings = {
+                "training",
+                "data",
+                "chats",
+                "rewards",
+                "samples",
+                "scheduled-runs",
+                "vllm",
+                "methods/llm-judges",
+                "methods/self-improvement"
+            })
     void yamlExamplesAreValid(String page) throws IOException {
         assertThat(find("(?s)```yaml\n((?:models|task|rewards|phases|evaluators|scheduled):.*?)```", page + ".md"))
                 .isNotEmpty()

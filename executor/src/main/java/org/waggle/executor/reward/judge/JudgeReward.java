@@ -29,7 +29,8 @@ import org.waggle.executor.reward.judge.ModelReward.Prompting;
  *
  * <p>Papers: with {@code compares} and {@code votes} DeepSeek-GRM (arXiv:2504.02495), which sums grades from 1 to 10
  * over votes that see the replies in different orders; with {@code criteria} OpenRubrics (arXiv:2510.07743), where a
- * model writes first what a reply must have. Here nothing is trained for it, and the sum is a mean.
+ * model first writes a rubric. Here the sum is a mean. {@link Critiques} and {@link ContrastiveRubrics} generate the
+ * training data of such judges.
  */
 @Doc("An LLM judge: prompts a language model for a yes/no verdict or a grade on each completion.")
 public record JudgeReward(

@@ -1,0 +1,11 @@
+title: Inference-Time Scaling for Generalist Reward Modeling
+arxiv: "2504.02495"
+purpose: llm-judges
+names: [spct, critiques, judge-sft, meta-reward-model, meta-votes]
+summary: >-
+  Trains a judge to write principles and critiques, then averages several votes, filtered by a meta reward model.
+deviations: >-
+  Training uses pairs or single completions, not longer lists, and mixes in no general instruction data. Hinted
+  sampling runs only where no other critique is usable. The prompts are Waggle's own.
+command: ./waggle methods spct
+outcome: "Not measured: it needs a judge that writes critiques, which no testbed model does."

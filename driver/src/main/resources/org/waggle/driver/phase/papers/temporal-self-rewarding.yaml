@@ -1,0 +1,12 @@
+title: >-
+  Temporal Self-Rewarding Language Models: Decoupling Chosen-Rejected via Past-Future
+arxiv: "2508.06026"
+purpose: self-improvement
+names: [temporal-self-rewarding, rescore]
+summary: >-
+  Self-rewarding DPO that takes rejected completions from the initial model and chosen ones from a look-ahead copy.
+deviations: >-
+  The first round's samples serve as the initial model's, so all rounds use the same prompts. The grading prompt is
+  Waggle's own.
+command: ./waggle methods temporal-self-rewarding
+outcome: "Not measured: it needs a policy that grades itself reliably over several rounds, which no testbed provides."

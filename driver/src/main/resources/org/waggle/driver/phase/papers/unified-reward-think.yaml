@@ -1,0 +1,11 @@
+title: Unified Multimodal Chain-of-Thought Reward Model through Reinforcement Fine-Tuning
+arxiv: "2505.03318"
+purpose: llm-judges
+names: [unified-reward-think, critiques, judge-sft]
+summary: >-
+  Teaches a judge to reason by a cold start and rejection sampling, then runs GRPO with a format reward on its errors.
+deviations: >-
+  Text only: the judge sees no images or videos. It gives a verdict on each completion instead of naming the better
+  one, and GRPO also replays a tenth of the correctly judged examples.
+command: ./waggle methods unified-reward-think
+outcome: "Not measured: it needs a teacher and a judge that reason, which no testbed model does."
