@@ -164,24 +164,43 @@ class RolloutPairsIT {
         return row(group, 0, "good", 1, heads) + " UNION ALL " + row(group, 1, "bad", 0, new int[heads.length]);
     }
 
+    /** Copies of a pair, each for a problem of its own. */
+    private static String copies(int count, String pair) {
+        return """
+            SELECT run, step, phase, concat(group_id, id) AS group_id, sample, concat(prompt, id) AS prompt, problem_id,
+              chat, stop_reason, answer, completion, reward, extra
+            FROM (%s) CROSS JOIN range(%d)\
+            """.formatted(pair, count);
+    }
+
     @Test
-    void upoKeepsTheSurestHalfAndSoftensWhatIsInDoubt() {
-        // Their bald is 0, 0.069219, 0.116858 and 0.332074.
-        List<Row> pairs = asked(
-                sql("upo"),
-                pair("agreed", 1, 1, 1),
-                pair("doubted", 2, 1, 0),
-                pair("unsure", 1, 1, -1),
-                pair("disputed", 2, 2, -2),
-                pair("outvoted", 1, -1, -1),
-                pair("truncated", 1, 1, 1).replaceFirst("end_of_sequence", "length"),
-                pair("alike", 1, 1, 1).replace("0.0D AS", "1.0D AS"),
-                pair("before", 1, 1, 1).replace("7 AS step, 'sample'", "6 AS step, 'other'"));
-        assertThat(pairs)
-                .extracting(pair -> pair.getString(0) + pair.getString(2) + pair.getString(3))
-                .containsExactly("agreed?goodbad", "doubted?goodbad");
-        assertThat(pairs.get(0).getDouble(4)).isCloseTo(1, within(1e-9));
-        assertThat(pairs.get(1).getDouble(4)).isCloseTo(1 - 0.069219 / (2 * Math.log(2)), within(1e-6));
+    void upoMixesCertainWideAndLabelledPairsAndSoftensWhatIsInDoubt() {
+        // The bald of the first three kinds is 0, 0.116858 and 0.332074.
+        Map<String, List<Double>> labels = asked(
+                        sql("upo"),
+                        copies(401, pair("certain", 1, 1, 1)),
+                        copies(100, pair("wide", 1, 1, -1).replace("1.0D AS", "5.0D AS")),
+                        copies(300, pair("disputed", 2, 2, -2)),
+                        copies(
+                                300,
+                                labelled(pair("seed", 1, 1, 1)).replace("7 AS step, 'sample'", "5 AS step, 'score'")),
+                        pair("outvoted", 1, -1, -1),
+                        pair("truncated", 1, 1, 1).replaceFirst("end_of_sequence", "length"),
+                        pair("alike", 1, 1, 1).replace("0.0D AS", "1.0D AS"),
+                        pair("before", 1, 1, 1).replace("7 AS step, 'sample'", "6 AS step, 'other'"))
+                .stream()
+                .collect(Collectors.groupingBy(
+                        pair -> pair.getString(0).replaceFirst("\\?.*", ""),
+                        Collectors.mapping(pair -> pair.getDouble(4), Collectors.toList())));
+
+        assertThat(labels).containsOnlyKeys("certain", "wide", "disputed", "seed");
+        assertThat(labels.get("certain")).hasSize(401).allMatch(label -> label > 1 - 1e-9);
+        assertThat(labels.get("wide"))
+                .hasSize(100)
+                .allMatch(label -> Math.abs(label - (1 - 0.116858 / (2 * Math.log(2)))) < 1e-6);
+        // 20% and 40% of 300, within three standard deviations.
+        assertThat(labels.get("disputed")).hasSizeBetween(39, 81);
+        assertThat(labels.get("seed")).hasSizeBetween(95, 145).containsOnly(1.0);
     }
 
     @Test
@@ -202,8 +221,11 @@ class RolloutPairsIT {
 
     /** A reply of a policy to a question that all are asked. */
     private static String drawn(int policy, int sample, String text) {
-        return row("of " + policy, sample, text, 0).replaceFirst("'[^']*' AS prompt", "'q=' AS prompt")
-                + ", 0 AS node, %d AS policy_version".formatted(policy);
+        // Published models that no phase trains all have the same version.
+        return row("of " + policy, sample, text, 0)
+                        .replaceFirst("'[^']*' AS prompt", "'q=' AS prompt")
+                        .replace("'sample' AS phase", "'of %d' AS phase".formatted(policy))
+                + ", 0 AS node, 0 AS policy_version";
     }
 
     @Test
@@ -222,8 +244,9 @@ class RolloutPairsIT {
                 drawn(4, 1, "dddd"));
         assertThat(triples)
                 .extracting(triple -> String.join(" ", triple.getString(0), triple.getString(2), triple.getString(3)))
-                .containsExactly(
-                        "q=aaaa\nq= aaab bbbb", "q=aaaa\nq= aaab dddd", "q=bbbb\nq= bbba aaaa", "q=bbbb\nq= bbba dddd");
+                .satisfiesExactly(
+                        first -> assertThat(first).isIn("q=aaaa\nq= aaab bbbb", "q=aaaa\nq= aaab dddd"),
+                        second -> assertThat(second).isIn("q=bbbb\nq= bbba aaaa", "q=bbbb\nq= bbba dddd"));
     }
 
     @Test

@@ -1,6 +1,6 @@
 about: >-
-  Active learning for a reward model ensemble. Trains only on the labelled preference pairs on which the heads disagree.
-  Requires an earlier score phase that scores the pairs with the ensemble.
+  Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which its members
+  disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
 paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 keys:
   type: pairs
@@ -10,6 +10,9 @@ keys:
     type: query
     columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     sql: |-
-      SELECT * FROM rollout_pairs
-      WHERE labelled AND disagreement > 0.5
+      SELECT * FROM (
+        SELECT *, percentile(disagreement, 0.5) OVER (PARTITION BY run, phase) AS threshold
+        FROM rollout_pairs
+        WHERE labelled)
+      WHERE disagreement > threshold
       ORDER BY prompt, chat, chosen, rejected

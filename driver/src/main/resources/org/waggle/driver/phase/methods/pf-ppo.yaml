@@ -1,6 +1,6 @@
 about: >-
-  Policy filtration for noisy reward models (PF-PPO). Resamples 5 completions per prompt with replacement, favouring the
-  best. Uses group-relative advantages where the paper uses a critic.
+  Policy filtration for noisy reward models (PF-PPO), with group-relative advantages. Resamples 5 completions per prompt
+  with replacement, favouring the best.
 paper: Policy Filtration in RLHF, arXiv:2409.06957
 keys:
   type: rl
