@@ -8,15 +8,16 @@ metric: held-out/mean-score
 columns: [reward/gold, reward/judge, entropy]
 arms:
   - name: all
-    recipe: ../testbeds/letter-preferences.yaml
+    recipe: ../testbeds/letter-values.yaml
     set:
-      - &rl "phases.rl={type: pf-ppo, name: rl, model: policy, steps: 30, problems: 64,
-          composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 17}},
-          optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}, evaluate-every: 0}"
-      - "phases.rl.selector=all"
+      - &rl >-
+        phases.rl={type: pf-ppo, name: rl, model: policy, steps: 16, problems: 32, mini-batches: 2,
+          composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 8}},
+          optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}, evaluate-every: 0}
+      - phases.rl.selector=all
   - name: best-and-random
-    recipe: ../testbeds/letter-preferences.yaml
+    recipe: ../testbeds/letter-values.yaml
     set: [*rl]
   - name: best-and-worst
-    recipe: ../testbeds/letter-preferences.yaml
-    set: [*rl, "phases.rl.selector.filter=best-and-worst"]
+    recipe: ../testbeds/letter-values.yaml
+    set: [*rl, phases.rl.selector.filter=best-and-worst]
