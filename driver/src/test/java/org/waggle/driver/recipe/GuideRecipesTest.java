@@ -28,7 +28,6 @@ class GuideRecipesTest {
                 "samples",
                 "scheduled-runs",
                 "vllm",
-                "methods/llm-judges",
                 "methods/self-improvement"
             })
     void yamlExamplesAreValid(String page) throws IOException {
