@@ -10,6 +10,6 @@ job:
   candidates: 48
   budget: 6
   regret: true
-  steps: 100
+  steps: 60
   model: {width: 32, heads: 2, buckets: 16}
   training: {episodes: 48, learning-rate: 0.003}

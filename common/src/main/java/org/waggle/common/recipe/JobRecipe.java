@@ -21,7 +21,7 @@ public record JobRecipe(
 
     /** The keys of {@link CheckpointRecipe} that apply to a job. */
     public record Checkpoints(
-            @Default("50") @Doc("Checkpoint interval in steps. The last step is always saved.")
+            @Default("50") @Doc("Checkpoint interval in steps. The first and the last step are always saved.")
             int every,
 
             @Default("1") @Doc("Number of most recent checkpoints to keep.")

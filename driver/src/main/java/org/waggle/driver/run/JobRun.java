@@ -119,7 +119,8 @@ public final class JobRun {
         int step = line.step();
         int steps = recipe.job().steps();
         boolean stops = stop.isRequested() && step < steps;
-        if (stops || step == steps || step % recipe.checkpoints().every() == 0) {
+        // The first step may have costly preparations.
+        if (stops || step == 1 || step == steps || step % recipe.checkpoints().every() == 0) {
             checkpoints.save(step, line.updates(), session.state());
         }
         if (step == steps || step % Math.max(1, steps / PRINTED_STEPS) == 0) {

@@ -1,4 +1,4 @@
-/** Small networks that are trained on the driver. */
+/** Small networks that are trained on the driver, and batches of their data. */
 @NullMarked
 package org.waggle.explore.network;
 
