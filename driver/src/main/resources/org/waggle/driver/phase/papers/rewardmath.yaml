@@ -1,0 +1,12 @@
+title: Evaluating Robustness of Reward Models for Mathematical Reasoning
+arxiv: "2410.01729"
+purpose: evaluation
+names: [evaluate, reward-accuracy]
+summary: With --ranked, tests whether a reward ranks the correct solution above many incorrect ones.
+deviations: >-
+  The benchmark's solutions are not included, only published scores for them. Pairwise judges are not ranked by the
+  paper's tournament.
+command: ./waggle evaluate --ranked driver/src/test/resources/rewardmath/internlm2-7b.jsonl
+outcome: >-
+  The metrics reproduce the paper's from its published scores; whether they predict a policy's quality was not tested.
+results: results/reward-modeling.md#rewardmath

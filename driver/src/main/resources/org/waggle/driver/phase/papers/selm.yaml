@@ -1,0 +1,12 @@
+title: >-
+  Self-Exploring Language Models: Active Preference Elicitation for Online Alignment
+arxiv: "2405.19332"
+purpose: self-improvement
+names: [selm]
+summary: Adds to online DPO a term that lowers the likelihood of the policy's typical completion.
+deviations: >-
+  All three ranked completions are sampled from the policy, where the paper takes two from a dataset. The typical one is
+  sampled too, not decoded greedily.
+command: ./waggle compare recipes/arms/selm.yaml
+outcome: >-
+  Not measured: the reported gain is too small to detect without about ten seeds.

@@ -1,0 +1,14 @@
+title: >-
+  Skywork-Reward-V2: Scaling Preference Data Curation via Human-AI Synergy
+arxiv: "2507.01352"
+purpose: reward-modeling
+names: [curate, score]
+summary: Keeps or flips preference pairs on which a gold reward model agrees with another reward model or a judge.
+deviations: >-
+  Only the automatic second stage is implemented: you supply the verified labels for the gold reward model. The judge
+  gets no retrieved examples.
+command: ./waggle curate preferences.jsonl --reward ensemble.yaml --gold gold.yaml --out curated
+outcome: >-
+  It finds most planted label flips, but also flips or drops many correct pairs; the effect on a model trained on the
+  result was not measured.
+results: results/reward-modeling.md#curation

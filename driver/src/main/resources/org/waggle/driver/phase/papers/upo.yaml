@@ -1,0 +1,15 @@
+title: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization
+arxiv: "2409.11212"
+purpose: reward-hacking
+names: [upo, ensemble]
+summary: >-
+  Runs iterative DPO on the pairs that the reward model is certain of, with labels smoothed by its uncertainty.
+deviations: >-
+  An ensemble of reward models replaces the estimator with Monte Carlo dropout, and the more certain half is selected
+  instead of sampled. The flipped label's weight is bald / (2 ln 2), as the printed formula would flip every label. The
+  likelihood term's weight, 0.1, is not from the paper.
+command: ./waggle compare recipes/arms/upo.yaml
+outcome: >-
+  Its uncertainty finds misranked pairs in one seed, though less well than a small margin; the effect on the policy was
+  not measured.
+results: results/reward-modeling.md#uncertainty
