@@ -1,51 +1,39 @@
-# The TÜLU 3 pipeline (arXiv:2411.15124) for a tiny model on synthetic instruction following: SFT on noisy data, DPO on
-# on-policy pairs, then PPO with a verifier. recipes/tulu-3-8b.yaml has the paper's 8B hyperparameters.
+# The TÜLU 3 pipeline (arXiv:2411.15124) for a tiny model. The first command is its SFT stage. DPO on on-policy and
+# off-policy pairs follows, then a reward model, then PPO with a verifier and a critic that starts from that reward model.
+# recipes/tulu-3-8b.yaml has the paper's 8B hyperparameters.
 #
+#   ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
 #   ./waggle train recipes/tulu-3.yaml
-#
-# The held-out combinations of constraints never occur in training.
-models: {policy: {type: random-llama, alphabet: " ,=abcdefghijklmnopqrstuvwxyz0123456789", max-positions: 128}}
-task: {type: instructions, prompt: "{constraints}=", demonstration-noise: 0.3, held-out: 512}
-rewards: {correct: {type: instruction-following, partial-credit: false}, finished: finished}
-evaluators: {held-out: {type: pass-at-k, problems: 512, channel: correct, samples: 4, sampling: {max-tokens: 16}}}
-engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-lane: 1, shards: 2, slots: 256,
+models:
+  rm: &sft {path: typos-start/checkpoints/step-000080/policy, prompts: plain}
+  policy: *sft
+task: {type: typos, prompt: "{word}="}
+rewards: {correct: exact-match}
+evaluators: {held-out: {type: pass-at-k, problems: 256, samples: 4, k: [1, 4], sampling: {max-tokens: 6}}}
+engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, shards: 1, slots: 256,
   gradient-checkpointing: false, precision: float32}
 phases:
-  - type: sft
-    name: supervised
-    steps: 200
-    batch-size: 64
-    optimizer: {learning-rate: 4e-3, beta2: 0.95, schedule: {shape: constant, final-fraction: 1}}
-    evaluate-every: 0
-  - type: sample
-    steps: 4
-    problems: 128
-    sampler: {settings: {max-tokens: 16}}
-    composer: &verified {type: gated, channel: finished, otherwise: -10,
-      composer: {type: weighted-sum, weights: {correct: 10, finished: 0}}}
-  - type: dpo-norm
-    name: preferences
-    task:
-      type: query
-      sql: |-
-        SELECT prompt, chat,
-          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 10) AS chosen,
-          min_by(completion, struct(group_id, sample)) FILTER (WHERE reward = 0) AS rejected
-        FROM rollouts
-        WHERE completion RLIKE r'\S' AND stop_reason <> 'length'
-        GROUP BY prompt, chat
-        HAVING chosen IS NOT NULL AND rejected IS NOT NULL
-      columns: {prompt: prompt, chosen: chosen, rejected: rejected}
-    steps: 64
-    batch-size: 16
-    optimizer: {learning-rate: 1e-4, beta2: 0.95, schedule: {shape: linear, warm-up: 6}}
-    evaluate-every: 0
-  - type: ppo
+  - {type: sample, model: policy, problems: 256, allocator: 4, sampler: &short {settings: {max-tokens: 6}}}
+  # The reference answers stand in for a stronger model's completions.
+  - type: score
+    name: off-policy
+    model: policy
+    task: {type: query, sql: "SELECT DISTINCT prompt, answer, answer AS completion FROM rollouts"}
+  - {type: tulu-dpo, name: preferences, model: policy, steps: 4, evaluate-every: 0,
+      optimizer: &adam {learning-rate: 5e-4, beta2: 0.95, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}}
+  # The same pairs, with the reward model's loss.
+  - {type: tulu-dpo, name: reward-model, model: rm, objective: bradley-terry, steps: 12, evaluate-every: 0,
+      optimizer: {<<: *adam, learning-rate: 2e-3}}
+  - type: rlvr
     name: rl
-    steps: 16
+    model: policy
+    steps: 4
     problems: 256
-    sampler: {settings: {max-tokens: 16}}
-    composer: *verified
-    objective: {policy: {type: clipped-ratio, kl-coefficient: 0.05}}
-    optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {shape: linear, warm-up: 2}}
+    epochs: 1
+    sampler: *short
+    rewards: {correct: exact-match, finished: finished, rm: {type: model, model: rm}}
+    composer: {type: gated, channel: finished, otherwise: -10,
+      composer: {type: weighted-sum, weights: {correct: 10, finished: 0, rm: 0}}}
+    advantage: {initial-critic: rm}
+    optimizer: *adam
     evaluate-every: 0

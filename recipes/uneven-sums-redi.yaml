@@ -3,7 +3,8 @@
 #
 #   ./waggle train recipes/uneven-sums-redi.yaml
 #
-# Expect held-out/pass@1 of about 0.8 after SFT.
+# Expect held-out/pass@1 of about 0.8 after SFT. Most incorrect answers differ from the correct one in a single digit,
+# so a higher learning rate lowers the likelihood of both.
 models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 32}}
 task: {type: addition, min-operand: 10, max-operand: 899, max-sum: 999, prompt: "{a}+{b}=", held-out: 1024}
 rewards: {correct: exact-match}
@@ -42,5 +43,5 @@ phases:
         HAVING chosen IS NOT NULL AND rejected IS NOT NULL
       columns: {prompt: prompt, chosen: chosen, rejected: rejected}
     steps: 100
-    optimizer: {learning-rate: 1e-4, beta2: 0.95, weight-decay: 1e-4, schedule: {shape: linear, warm-up: 10}}
+    optimizer: {learning-rate: 1e-5, beta2: 0.95, weight-decay: 1e-4, schedule: {shape: linear, warm-up: 10}}
     evaluate-every: 20

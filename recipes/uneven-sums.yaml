@@ -1,5 +1,6 @@
 # Addition of two numbers from 10 to 899 with a sum of at most 999. SFT stops when the policy solves most problems
-# reliably and a few almost never; GRPO follows. This is the base recipe for comparing sampling and selection methods.
+# reliably and a few almost never; GRPO follows. Little is left to gain, so it shows which methods
+# degrade a policy; testbeds/typos.yaml shows which learn faster.
 #
 #   ./waggle train recipes/uneven-sums.yaml
 #

@@ -1,31 +1,22 @@
-# REDI (arXiv:2505.24850) versus its symmetric form, SFT, DPO and SimPO. Arms with the same seed make equal updates on
-# the same pairs, sampled after SFT. Two arms use 5 times the learning rate, where a reference-free loss may diverge:
-# watch for a falling logps/chosen.
+# REDI (arXiv:2505.24850) versus SFT on the chosen completions, its symmetric form and DPO. Arms with the same seed make
+# equal updates on the same pairs. If logps/chosen falls, the learning rate is too high.
 #
+#   ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
 #   ./waggle compare recipes/arms/redi.yaml
 name: redi-arms
 seeds: [1, 2, 3]
 metric: held-out/pass@1
-columns: [logps/chosen, logps/rejected, rewards/accuracies]
+columns: [logps/chosen, logps/rejected]
 arms:
-  - name: redi
-    recipe: ../uneven-sums-redi.yaml
-    set: []
-  - name: imitation
-    recipe: ../uneven-sums-redi.yaml
+  - name: chosen-only
+    recipe: ../testbeds/typos-pairs.yaml
     set: ["phases.pairs.objective={type: redi, alpha: 0}"]
+  - name: redi
+    recipe: ../testbeds/typos-pairs.yaml
+    set: []
   - name: symmetric
-    recipe: ../uneven-sums-redi.yaml
+    recipe: ../testbeds/typos-pairs.yaml
     set: ["phases.pairs.objective={type: redi, alpha: 1}"]
   - name: dpo
-    recipe: ../uneven-sums-redi.yaml
-    set: ["phases.pairs.type=dpo"]
-  - name: simpo
-    recipe: ../uneven-sums-redi.yaml
-    set: ["phases.pairs.type=simpo"]
-  - name: redi-5x
-    recipe: ../uneven-sums-redi.yaml
-    set: ["phases.pairs.optimizer.learning-rate=5e-4"]
-  - name: symmetric-5x
-    recipe: ../uneven-sums-redi.yaml
-    set: ["phases.pairs.objective={type: redi, alpha: 1}", "phases.pairs.optimizer.learning-rate=5e-4"]
+    recipe: ../testbeds/typos-pairs.yaml
+    set: [phases.pairs.type=dpo]

@@ -1,0 +1,10 @@
+title: >-
+  GUI-G1: Understanding R1-Zero-Like Training for Visual Grounding in GUI Agents
+arxiv: "2505.15810"
+purpose: agents
+names: [gui-g1, grounding]
+summary: GRPO for locating boxes, with a reward that constrains their size, and difficulty weights.
+deviations: Screens are grids of characters, as image inputs are not supported.
+command: ./waggle compare recipes/arms/gui-g1.yaml
+outcome: >-
+  Not measured: the testbed's SFT start is too weak to separate the variants.
