@@ -3,7 +3,7 @@
 #
 #   ./waggle train recipes/sentiment-vas.yaml
 #
-# sentiment-search.yaml then samples with it.
+# testbeds/sentiment-search.yaml then samples with it.
 models: {policy: distilbert/distilgpt2, value: distilbert/distilgpt2}
 task: {path: recipes/data/reviews, format: jsonl, max-tokens: 64}
 rewards:

@@ -18,7 +18,7 @@ class LabelledPhase(Method):
     """Base class of the methods whose phase type is `labelled`."""
 
     separator = param("separator", "Separator between reasoning steps, for completions with one label per step.")
-    objective = param("objective", "Loss function. Must accept labels.")
+    objective = param("objective", "Loss function. Must accept labels or ratings.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
 
@@ -90,7 +90,7 @@ class LabelledPhase(Method):
             report_to: Experiment trackers: tensorboard, mlflow or none.
             seed: Random seed.
             separator: Separator between reasoning steps, for completions with one label per step.
-            objective: Loss function. Must accept labels.
+            objective: Loss function. Must accept labels or ratings.
             optimizer: Optimizer and learning rate settings.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.

@@ -6,6 +6,8 @@ from waggle._phases import LabelledPhase, PairsPhase, RlPhase, SftPhase
 
 __all__ = [
     "ActiveRewardModel",
+    "AdaptiveCompute",
+    "AttributeRewardModel",
     "Awr",
     "B2Diffurl",
     "BestOfN",
@@ -18,6 +20,8 @@ __all__ = [
     "Dpo",
     "DpoNorm",
     "DrGrpo",
+    "EconProverHeads",
+    "EconProverSwitch",
     "Eef",
     "EefExplore",
     "EntropySft",
@@ -31,15 +35,18 @@ __all__ = [
     "Hicogen",
     "InstructVideo",
     "Ipo",
+    "JudgeSft",
     "Labelled",
     "LightIf",
     "Luce",
     "MasterRm",
+    "MetaRewardModel",
     "MultiTurn",
     "Oni",
     "Orpo",
     "Pairs",
     "PfPpo",
+    "PfPpoCritic",
     "Polar",
     "Ppo",
     "Raft",
@@ -50,9 +57,12 @@ __all__ = [
     "ReinforceAda",
     "ReinforcePlusPlus",
     "ReinforceRej",
+    "Rere",
+    "Rescore",
     "RewardModel",
     "Rl",
     "Rloo",
+    "Rlvr",
     "Rpo",
     "Rso",
     "Sample",
@@ -63,21 +73,25 @@ __all__ = [
     "Simpo",
     "Slic",
     "SparkCoevo",
+    "SparkPairwise",
+    "SparkReflect",
     "SparkStepwise",
     "Spct",
     "TemporalSelfRewarding",
     "ToolRl",
     "TreeRpo",
+    "TuluDpo",
     "UnifiedRewardThink",
     "Upo",
+    "Vas",
     "Verifier",
     "WReinforce",
 ]
 
 
 class ActiveRewardModel(PairsPhase):
-    """Active learning for a reward model ensemble. Trains only on the labelled preference pairs on which the heads
-    disagree. Requires an earlier score phase that scores the pairs with the ensemble.
+    """Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which its members
+    disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
 
     Paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 
@@ -87,6 +101,36 @@ class ActiveRewardModel(PairsPhase):
     """
 
     name = "active-reward-model"
+
+
+class AdaptiveCompute(RlPhase):
+    """Teaches the policy to predict whether starting over would give a better completion. The sampler adaptive-compute
+    then needs no reward model.
+
+    Paper: Adaptive Inference-Time Compute, arXiv:2410.02725
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=2, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
+    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed,
+    sampler=self-evaluation-examples, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=all,
+    epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe, completions=drawn.
+    """
+
+    name = "adaptive-compute"
+
+
+class AttributeRewardModel(LabelledPhase):
+    """Trains a reward model with one output for each rated attribute, by regression. The defaults fit HelpSteer's columns.
+    Select an attribute with label in a reward of type model.
+
+    Paper: Directional Preference Alignment, arXiv:2402.18571
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, objective=squared-error,
+    task=recipe.
+    """
+
+    name = "attribute-reward-model"
 
 
 class Awr(RlPhase):
@@ -278,11 +322,41 @@ class DrGrpo(RlPhase):
     name = "dr-grpo"
 
 
+class EconProverHeads(RlPhase):
+    """GRPO that specializes each prefix of the sampler econ-prover, for diverse parallel samples (EconProver). Half of a
+    prefix's prompts are of one difficulty, as the preceding sample phase measures it, and half are of any.
+
+    Paper: EconProver, arXiv:2509.12603
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=econ-prover, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
+    task=query, completions=drawn.
+    """
+
+    name = "econ-prover-heads"
+
+
+class EconProverSwitch(PairsPhase):
+    """DPO that teaches the policy to reason only where it must (EconProver). The preceding sample phase needs the sampler
+    econ-prover with two shown prefixes, the direct mode's first. A reward of at least 1 counts as solved.
+
+    Paper: EconProver, arXiv:2509.12603
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
+    reference=auto, task=query.
+    """
+
+    name = "econ-prover-switch"
+
+
 class Eef(SftPhase):
     """Exploring Expert Failures (EEF). SFT on what all earlier eef-explore phases found: the expert's successes, the
     policy's solutions with the expert turns that made them possible, and recoveries from the expert's errors. Other
-    expert turns are masked. Unlike in the paper, each round continues from the previous one instead of the base model,
-    and the two selection rules are one reading of its description.
+    expert turns are masked.
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
@@ -342,8 +416,8 @@ class FlowGrpo(RlPhase):
 
 class GRa(RlPhase):
     """Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count only if the
-    reward named outcome is at least 0.5. That threshold is not the paper's; it suits outcome levels such as 0 (nothing
-    submitted), 0.1 (empty), 0.5 (wrong) and 1 (correct).
+    reward named outcome is at least 0.5. That threshold suits outcome levels such as 0 (nothing submitted), 0.1
+    (empty), 0.5 (wrong) and 1 (correct).
 
     Paper: Gated Reward Accumulation, arXiv:2508.10548
 
@@ -360,7 +434,7 @@ class GRa(RlPhase):
 
 class G2rpo(RlPhase):
     """Granular GRPO for flow models. Each sample perturbs a single step of a shared deterministic path, and is scored
-    after finishing it at several step sizes. Unlike in the paper, all perturbed steps share one update.
+    after finishing it at several step sizes.
 
     Paper: G²RPO, arXiv:2510.01982
 
@@ -445,8 +519,7 @@ class Gvm(RlPhase):
 
 class Hicogen(RlPhase):
     """Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels.
-    The paper's chain of synthesis, which needs a model conditioned on images, is not implemented, and you provide the
-    channels of each level.
+    You provide the channels of each level.
 
     Paper: HiCoGen, arXiv:2511.19965
 
@@ -462,8 +535,7 @@ class Hicogen(RlPhase):
 
 class InstructVideo(RlPhase):
     """Reward fine-tuning as editing: noises the task's own clips, denoises them, and backpropagates a differentiable
-    reward through the last step. Use the reward frames for the paper's segments and attenuation. Unlike in the paper, a
-    video is gray frames in the channels of an image model.
+    reward through the last step. Use the reward frames for the paper's segments and attenuation.
 
     Paper: InstructVideo, arXiv:2312.12490
 
@@ -489,6 +561,20 @@ class Ipo(PairsPhase):
     """
 
     name = "ipo"
+
+
+class JudgeSft(SftPhase):
+    """SFT of an LLM judge on generated critiques and rubrics. Reads those that a critiques, open-rubrics or process-judge
+    reward kept in the latest phase with such a reward.
+
+    Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-6, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    objective=cross-entropy, task=query.
+    """
+
+    name = "judge-sft"
 
 
 class Labelled(LabelledPhase):
@@ -549,11 +635,23 @@ class MasterRm(SftPhase):
     name = "master-rm"
 
 
+class MetaRewardModel(LabelledPhase):
+    """Trains a reward model to predict whether an LLM judge's critique is correct (SPCT). Reads the critiques of the
+    latest phase with a critiques reward. Use the result in a reward of type meta-votes.
+
+    Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1,
+    objective=binary-cross-entropy, task=query.
+    """
+
+    name = "meta-reward-model"
+
+
 class MultiTurn(RlPhase):
     """PPO for multi-turn episodes, with the paper's settings. GAE runs over the policy's tokens only, and each turn's
-    reward lands on its last token. Use the score-increments reward for dense rewards. Unlike in the paper, the KL
-    penalty is in the loss instead of the reward, the critic is a value head on the policy, and the environment decides
-    what a turn without an end token does.
+    reward lands on its last token. Use the score-increments reward for dense rewards.
 
     Paper: A Practitioner's Guide to Multi-turn Agentic Reinforcement Learning, arXiv:2510.01132
 
@@ -570,9 +668,7 @@ class MultiTurn(RlPhase):
 
 class Oni(RlPhase):
     """PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named policy, labels
-    the observations of episodes as helpful or not, and a classifier distills the labels into turn rewards. Unlike in
-    the paper, labels arrive after a fixed delay, the classifier is an MLP over character n-grams, PPO is synchronous,
-    and there is no ranking variant.
+    the observations of episodes as helpful or not, and a classifier distills the labels into turn rewards.
 
     Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 
@@ -612,8 +708,8 @@ class Pairs(PairsPhase):
 
 
 class PfPpo(RlPhase):
-    """Policy filtration for noisy reward models (PF-PPO). Resamples 5 completions per prompt with replacement, favouring
-    the best. Uses group-relative advantages where the paper uses a critic.
+    """Policy filtration for noisy reward models (PF-PPO), with group-relative advantages. Resamples 5 completions per
+    prompt with replacement, favouring the best.
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
@@ -628,10 +724,27 @@ class PfPpo(RlPhase):
     name = "pf-ppo"
 
 
+class PfPpoCritic(RlPhase):
+    """Policy filtration for noisy reward models (PF-PPO), with a critic. Resamples 5 completions per prompt with
+    replacement, favouring the best, and estimates their advantages with GAE.
+
+    Paper: Policy Filtration in RLHF, arXiv:2409.06957
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=5, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae,
+    selector=policy-filtration, epochs=1, mini_batches=4, objective=actor-critic, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "pf-ppo-critic"
+
+
 class Polar(PairsPhase):
     """Reward model pre-training by policy discrimination (POLAR). Given a reference completion, the model learns without
-    labels to prefer a completion from the same policy. Requires earlier sample phases; fine-tune on labelled pairs
-    afterwards.
+    labels to prefer a completion from the same policy. Requires a sample phase for each policy of the pool; fine-tune
+    on labelled pairs afterwards.
 
     Paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.05197
 
@@ -694,8 +807,7 @@ class RaftPlusPlus(RlPhase):
 
 class Rdd(RlPhase):
     """PPO with an exploration bonus by random distribution distillation (RDD). A predictor learns noisy targets around a
-    random network of each observation, so that its error estimates 1 / visits. Unlike in the paper, both networks read
-    hashed character n-grams and have one hidden layer, and one critic values both rewards.
+    random network of each observation, so that its error estimates 1 / visits.
 
     Paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
 
@@ -788,6 +900,39 @@ class ReinforceRej(RlPhase):
     name = "reinforce-rej"
 
 
+class Rere(RlPhase):
+    """GRPO for generative recommendation (ReRe). Constrained beam search returns distinct valid items, and wrong ones are
+    penalized by their rank. Set sampler.labels to the catalog.
+
+    Paper: Reinforced Preference Optimization for Recommendation, arXiv:2510.12211
+
+    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=label-beams, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "rere"
+
+
+class Rescore(RlPhase):
+    """Scores the completions of the first sample phase again, so that the current judge rates the past completions of
+    temporal-self-rewarding. Set steps times problems to their number.
+
+    Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
+
+    Defaults: steps=1, problems=256, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none, epochs=1,
+    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=given.
+    """
+
+    name = "rescore"
+
+
 class RewardModel(PairsPhase):
     """Trains a reward model on preference pairs with the Bradley-Terry loss. Replaces the LM head with a score head. Use
     the result in a reward of type model.
@@ -832,10 +977,27 @@ class Rloo(RlPhase):
     name = "rloo"
 
 
+class Rlvr(RlPhase):
+    """Reinforcement learning with verifiable rewards (RLVR), the last stage of TÜLU 3. PPO with the KL penalty in each
+    token's reward. The coefficient suits a reward of 10 for a correct answer; advantage.initial-critic starts the
+    critic from a reward model.
+
+    Paper: TÜLU 3, arXiv:2411.15124
+
+    Defaults: steps=200, problems=224, learning_rate=auto 3e-7, num_generations=1, max_completion_length=512,
+    temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=4,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop,
+    advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
+    """
+
+    name = "rlvr"
+
+
 class Rpo(RlPhase):
     """Subject-driven fine-tuning of a diffusion model: the denoising loss on reference images, plus DPO against generated
-    ones with labels drawn from the reward. For early stopping, evaluate the reward clip with image-weight 0.3. Unlike
-    in the paper, the current policy generates the other images.
+    ones with labels drawn from the reward. For early stopping, evaluate the reward clip with image-weight 0.3.
 
     Paper: Subject-driven Text-to-Image Generation via Preference-based Reinforcement Learning, arXiv:2407.12164
 
@@ -986,6 +1148,40 @@ class SparkCoevo(RlPhase):
     name = "spark-coevo"
 
 
+class SparkPairwise(RlPhase):
+    """Co-trains the policy to compare a correct and an incorrect one of its latest completions (SPARK). The pairwise
+    counterpart of spark-coevo; its judge sets compares.
+
+    Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
+
+    Defaults: steps=1, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
+    task=judgements, completions=drawn.
+    """
+
+    name = "spark-pairwise"
+
+
+class SparkReflect(RlPhase):
+    """Trains the policy with RL to correct its latest incorrect completions (SPARK). Half of the prompts show the whole
+    completion, and half its last line. Uses the recipe's rewards.
+
+    Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
+
+    Defaults: steps=1, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
+    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
+    task=query, completions=drawn.
+    """
+
+    name = "spark-reflect"
+
+
 class SparkStepwise(LabelledPhase):
     """Trains a process reward model without ground truth. Step labels are the majority votes of an LLM judge, read from an
     earlier phase's reward named votes.
@@ -1001,8 +1197,8 @@ class SparkStepwise(LabelledPhase):
 
 
 class Spct(RlPhase):
-    """Trains an LLM judge with RL to grade the chosen completion higher (SPCT). The paper first runs SFT on the judge's
-    own correct judgements.
+    """Trains an LLM judge with RL to grade the chosen completion higher (SPCT). Follows judge-sft on the judge's own
+    correct critiques.
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
@@ -1019,7 +1215,8 @@ class Spct(RlPhase):
 
 class TemporalSelfRewarding(PairsPhase):
     """Self-rewarding DPO with past and future completions. Rejected is the worst completion of the first or latest sample
-    phase. Chosen is the best of the latest, or of a look-ahead copy sampled in a phase named future.
+    phase; a rescore phase updates the first one's scores. Chosen is the best of the latest, or of a look-ahead copy
+    sampled in a phase named future.
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
@@ -1050,8 +1247,7 @@ class ToolRl(RlPhase):
 
 class TreeRpo(RlPhase):
     """GRPO for flow models on a binary tree of noise over a sliding window of steps, with regression towards the best
-    path. The paper's formulas for the noise, the clip range and the regression were not available; these are a reading
-    of its description.
+    path.
 
     Paper: Dynamic-TreeRPO, arXiv:2509.23352
 
@@ -1065,9 +1261,23 @@ class TreeRpo(RlPhase):
     name = "tree-rpo"
 
 
+class TuluDpo(PairsPhase):
+    """Length-normalized DPO on on-policy and off-policy pairs, as in TÜLU 3. Pools each prompt's completions from all
+    earlier sample and score phases, of any model. The best is chosen, and an arbitrary worse one is rejected.
+
+    Paper: TÜLU 3, arXiv:2411.15124
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-7, beta=5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
+    reference=auto, task=query.
+    """
+
+    name = "tulu-dpo"
+
+
 class UnifiedRewardThink(RlPhase):
-    """Trains an LLM judge with RL on the examples that it misjudged. Reads them from earlier phases with a reward named
-    right.
+    """Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
+    phases with a reward named right. Rewards the correct verdict, and the format of a judge with reasoning: think.
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 
@@ -1084,8 +1294,8 @@ class UnifiedRewardThink(RlPhase):
 
 class Upo(PairsPhase):
     """Uncertainty-enhanced preference optimization (UPO). Runs DPO on the policy's own completions, ranked by a reward
-    model ensemble. Pairs the 2 best with the 2 worst per prompt, keeps the more certain half of the pairs that most
-    heads agree on, and smooths labels by uncertainty.
+    model ensemble. Trains mostly on the pairs that the ensemble is certain of, smooths labels by uncertainty, and mixes
+    in the labelled pairs of any earlier score phase.
 
     Paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization,
     arXiv:2409.11212
@@ -1096,6 +1306,20 @@ class Upo(PairsPhase):
     """
 
     name = "upo"
+
+
+class Vas(LabelledPhase):
+    """Trains the value model of value-augmented sampling (VAS) on the preceding sample phase, whose rewards it scales to
+    [0, 1]. Use the result in a reward of type value, with the sampler vas.
+
+    Paper: Value Augmented Sampling, arXiv:2405.06639
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, objective=lambda-return,
+    task=query.
+    """
+
+    name = "vas"
 
 
 class Verifier(LabelledPhase):

@@ -33,8 +33,8 @@ public interface Sampler extends Component {
         int[] ends();
 
         /**
-         * Returns the tokens between a completion, without its end token, and the reply to a further message. In a chat
-         * they are a user turn; otherwise just the message.
+         * Returns the tokens between a completion, without its end token, and the reply to a further message: the end
+         * of the turn and a user turn in a chat, and otherwise the end token and the message.
          */
         int[] followUp(Problem problem, String message);
     }

@@ -25,6 +25,8 @@ class MethodReferenceTest {
     private static final Map<String, String> REQUIRED = Map.of(
             "g-ra",
             "rewards: {outcome: exact-match}",
+            "rere",
+            "allocator: 2, sampler: {labels: [a, b]}",
             "master-rm",
             JUDGED,
             "spct",

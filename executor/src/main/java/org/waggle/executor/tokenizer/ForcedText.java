@@ -1,6 +1,7 @@
 package org.waggle.executor.tokenizer;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.Problem;
 import org.waggle.common.episode.Chats;
@@ -24,6 +25,9 @@ public record ForcedText(Prompts prompts) implements Sampler.TextFormat {
     public int[] followUp(Problem problem, String message) {
         return prompts.isChat(problem)
                 ? new EpisodeFormat(prompts, Chats.of(problem)).bridge(List.of(Observation.user(message)), false)
-                : opening(problem, message);
+                : IntStream.concat(
+                                IntStream.of(prompts.tokenizer().endOfSequence()),
+                                IntStream.of(opening(problem, message)))
+                        .toArray();
     }
 }

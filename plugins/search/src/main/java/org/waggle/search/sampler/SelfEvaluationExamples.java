@@ -72,8 +72,14 @@ public record SelfEvaluationExamples(
                 ? 1 + (int) seed.at("length").below(whole)
                 : whole;
         int[] before = concat(Arrays.copyOf(candidate.tokens(), length), encoded.question());
+        // The question starts with an end token. Unless a sampled one is trained on, the policy forgets to stop.
+        int sampled = length == whole
+                        && whole < candidate.length()
+                        && before[whole] == candidate.tokens()[whole]
+                ? whole + 1
+                : length;
         TokenTrace shown = TokenTrace.concat(
-                List.of(first(candidate.trace(), length, isKept), TokenTrace.untrained(encoded.question().length)));
+                List.of(first(candidate.trace(), sampled, isKept), TokenTrace.untrained(before.length - sampled)));
         Bias answer = Bias.allowing(isKept ? encoded.keep() : encoded.restart());
         batch.add(
                 pair.requestIndex(),

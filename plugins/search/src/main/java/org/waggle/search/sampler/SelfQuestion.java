@@ -12,7 +12,7 @@ import org.waggle.common.spi.Sampler;
 @Doc("The question that follows a completion, and its two answers. Training and inference need the same.")
 public record SelfQuestion(
         @Default("\"Would you do better if you started over? (Yes or No)\"")
-        @Doc("A user turn in a chat; otherwise it is appended to the text.")
+        @Doc("A user turn in a chat; otherwise it follows the end token.")
         String text,
 
         @Default("\"Yes\"") @Doc("The answer that a new sample would be better. Only its first token counts.")

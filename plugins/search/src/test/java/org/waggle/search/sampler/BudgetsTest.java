@@ -104,12 +104,13 @@ class BudgetsTest {
 
         List<String> examples = rollout.run(new SelfEvaluationExamples(0.5, QUESTION, "", SETTINGS));
 
-        assertThat(examples).allMatch(letters -> letters.matches("b[ab]{0,4}cca|a[ab]{0,4}cc[ab]"));
+        assertThat(examples).allMatch(letters -> letters.matches("b[ab]{0,4}dcca|a[ab]{0,4}dcc[ab]"));
         assertThat(mean(examples, letters -> letters.endsWith("b") ? 1 : 0)).isCloseTo(0.7 * 0.3, within(0.07));
-        assertThat(mean(examples, letters -> letters.length() < 8 ? 1 : 0)).isCloseTo(0.5 * 0.8, within(0.08));
+        assertThat(mean(examples, letters -> letters.length() < 9 ? 1 : 0)).isCloseTo(0.5 * 0.8, within(0.08));
         assertThat(rollout.completions).allSatisfy(each -> {
             boolean isKept = each.tokens()[each.length() - 1] == 0;
-            assertThat(each.trace().trainedTokens()).isEqualTo(isKept ? each.length() - 2 : 1);
+            assertThat(each.trace().trainedTokens())
+                    .isEqualTo(isKept ? each.length() - (each.length() == 9 ? 2 : 3) : 1);
             assertThat(each.trace().trained()[each.length() - 1]).isTrue();
             assertThat(each.text()).hasSize(5);
         });

@@ -159,7 +159,7 @@ final class ToyRollout implements Sampler.Rollout, DecodingSession, Sampler.Text
 
     @Override
     public int[] followUp(Problem problem, String message) {
-        return opening(problem, message);
+        return opening(problem, "d" + message);
     }
 
     @Override

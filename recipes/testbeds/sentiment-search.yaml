@@ -2,7 +2,7 @@
 # for "positive", because its probability is close to 1 for all of them.
 #
 #   ./waggle train recipes/sentiment-vas.yaml
-#   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/sentiment-search.yaml
+#   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/testbeds/sentiment-search.yaml
 models: {policy: distilbert/distilgpt2}
 task: {path: recipes/data/reviews, format: jsonl, max-tokens: 64}
 rewards:

@@ -1,0 +1,9 @@
+title: "Adaptive Inference-Time Compute: LLMs Can Predict if They Can Do Better, Even Mid-Generation"
+arxiv: "2410.02725"
+purpose: search
+names: [adaptive-compute, self-evaluation-examples]
+summary: The policy predicts by one token whether starting over would help, and so stops or prunes its own sampling.
+deviations: The examples are sampled online, and each label compares two samples by the recipe's reward.
+command: ./waggle train recipes/testbeds/self-evaluation.yaml
+outcome: A tiny model does not learn to evaluate its sums, and loses accuracy in that training.
+results: results/search.md#adaptive-compute
