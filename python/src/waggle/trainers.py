@@ -1277,7 +1277,8 @@ class TuluDpo(PairsPhase):
 
 class UnifiedRewardThink(RlPhase):
     """Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
-    phases with a reward named right. Rewards the correct verdict, and the format of a judge with reasoning: think.
+    phases with a reward named right. For a judge that reasons, add the paper's format reward, format-tags, to its
+    rewards.
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 

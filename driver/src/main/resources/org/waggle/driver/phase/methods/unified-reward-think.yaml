@@ -1,6 +1,6 @@
 about: >-
   Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
-  phases with a reward named right. Rewards the correct verdict, and the format of a judge with reasoning: think.
+  phases with a reward named right. For a judge that reasons, add the paper's format reward, format-tags, to its rewards.
 paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 keys:
   type: rl
@@ -16,5 +16,5 @@ keys:
       GROUP BY group_id, prompt, chat, answer
       HAVING min(rewards['right']) < 1 OR md5(prompt) < '1999'
       ORDER BY prompt, chat, answer
-  rewards: {right: {type: verdict, form: auto}, format: format-tags}
+  rewards: {right: {type: verdict, form: auto}}
   objective: {kl-coefficient: 0.04}
