@@ -133,4 +133,10 @@ def inspected(function: Callable[..., Any], request: dict[str, Any]) -> dict[str
     return {"async": inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)}
 
 
-CONVENTIONS: dict[str, Any] = {"python": call_with_text, "trl": call_as_trl, "trl-async": await_as_trl, "inspect": inspected, "require-outputs": require_outputs,}
+CONVENTIONS: dict[str, Any] = {
+    "python": call_with_text,
+    "trl": call_as_trl,
+    "trl-async": await_as_trl,
+    "inspect": inspected,
+    "require-outputs": require_outputs,
+}
