@@ -12,6 +12,8 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-plugins</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- For the order of the build: tests read the jar where it is made. -->
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-application</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>

@@ -21,6 +21,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Sampler;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.report.TranscriptLine;
 import org.waggle.driver.run.EnvironmentSpec;
@@ -28,9 +29,9 @@ import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -139,11 +140,10 @@ final class GenerateCommand implements Callable<Integer> {
                     sampling.settings(open.generation(), open.room(problems), search.areGiven() ? 1 : 0);
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
-                printSearched(open.search(
-                        asConversations(problems),
-                        samples,
-                        draws,
-                        search.read(open.policy().spec(), settings, samples, draws)));
+                SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
+                List<Sampler.Request> requests = open.requests(
+                        asConversations(problems), samples, runner.sampler().settings(), draws);
+                printSearched(runner.run(open.policy(), requests, Generator.SLOTS));
             } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {

@@ -18,10 +18,10 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.score.SamplerRunner;
 
 /**
  * Generates outputs into a folder, one file each, and lists them in the layout of a Hugging Face image folder.

@@ -6,8 +6,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 
 /** The options of {@code generate} for a model whose outputs are files, such as images. */

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.driver.run.SamplerSpec;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Option;
 
 /** The sampler of {@code generate}. */

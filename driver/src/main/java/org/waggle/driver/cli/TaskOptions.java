@@ -24,8 +24,8 @@ import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -19,7 +19,6 @@ import org.waggle.executor.evaluator.AskedTask;
 import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.GroupSampler;
@@ -29,6 +28,7 @@ import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.EvaluationWorker;
+import org.waggle.executor.score.SamplerRunner;
 
 /**
  * Measures a model on a task in this process, some problems at a time.

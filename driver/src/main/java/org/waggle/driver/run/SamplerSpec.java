@@ -19,11 +19,11 @@ import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.LoadedModel;
 import org.waggle.executor.score.ChannelWorker;
+import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
 
 /**

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.waggle.common.data.Group;
 import org.waggle.driver.table.RowsWithColumns.Result;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.score.SamplerRunner;
 
 /** Generates one completion for each row with a sampler of the user's choice. */
 record SearchedAnswers(WholeRows requests, SamplerRunner runner) implements RowsWithColumns.Work {

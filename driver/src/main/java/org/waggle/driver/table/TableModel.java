@@ -43,11 +43,11 @@ import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
-import org.waggle.executor.inference.SamplerRunner;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.reward.judge.LoadedModel;
+import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.RolloutTurns;
 import org.waggle.executor.task.RowTask;
 

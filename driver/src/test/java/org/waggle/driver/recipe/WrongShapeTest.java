@@ -49,8 +49,11 @@ class WrongShapeTest {
 
     static List<Path> recipes() throws IOException {
         try (Stream<Path> files = Files.walk(ShippedRecipe.FOLDER)) {
-            return files.filter(file ->
-                            file.toString().endsWith(".yaml") && !file.startsWith(ShippedRecipe.FOLDER.resolve("arms")))
+            // Comparisons and jobs are other kinds of file.
+            return files.filter(file -> file.toString().endsWith(".yaml"))
+                    .filter(file -> Stream.of("arms", "explore")
+                            .map(ShippedRecipe.FOLDER::resolve)
+                            .noneMatch(file::startsWith))
                     .sorted()
                     .toList();
         }

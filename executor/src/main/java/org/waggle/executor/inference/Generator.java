@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.Completion;
-import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
@@ -31,7 +30,9 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public record Generator(OpenPolicy policy) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int SLOTS = 32;
+
+    /** Sequences that it decodes at once. */
+    public static final int SLOTS = 32;
 
     /**
      * Opens a language model on all CPU cores, or on a GPU.
@@ -81,11 +82,6 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         return sampled(problems, samples, settings, seed, session -> session);
     }
 
-    /** Returns the groups that a sampler fills, in the order of the problems. */
-    public List<Group> search(List<Problem> problems, int samples, Seed seed, SamplerRunner runner) {
-        return runner.run(policy, requests(problems, samples, runner.sampler().settings(), seed), SLOTS);
-    }
-
     /** Episodes of problems, [problems][samples], in the order of the problems. */
     public List<List<Completion>> play(
             List<Problem> problems, int samples, SamplingSettings settings, Seed seed, EpisodeRunner runner) {
@@ -113,7 +109,8 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         return CollectedRollout.of(policy, requests(problems, samples, settings, seed), settings, SLOTS, around);
     }
 
-    private List<Sampler.Request> requests(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
+    /** Returns a request for each problem, and validates that its prompt fits. */
+    public List<Sampler.Request> requests(List<Problem> problems, int samples, SamplingSettings settings, Seed seed) {
         List<Sampler.Request> requests = new ArrayList<>();
         for (Problem problem : problems) {
             requests.add(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.waggle.flow.network.Batching;
 
 /**
  * Queries without repetitions, so that paths with a common prefix share its evaluations.

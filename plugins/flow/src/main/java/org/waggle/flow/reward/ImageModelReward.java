@@ -15,8 +15,8 @@ import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.policy.PolicyCache;
-import org.waggle.flow.denoise.Batching;
 import org.waggle.flow.image.Image;
+import org.waggle.flow.network.Batching;
 import org.waggle.flow.network.PartReader;
 
 /** An image reward that a published model computes. */

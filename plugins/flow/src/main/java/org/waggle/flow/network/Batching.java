@@ -1,4 +1,4 @@
-package org.waggle.flow.denoise;
+package org.waggle.flow.network;
 
 /** Computes rows in batches of a bounded size. */
 public final class Batching {

@@ -1,4 +1,4 @@
-package org.waggle.executor.inference;
+package org.waggle.executor.score;
 
 import java.io.Serializable;
 import java.util.Collections;
@@ -18,8 +18,6 @@ import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.rollout.GroupSampling;
 import org.waggle.executor.rollout.SingleTurns;
-import org.waggle.executor.score.ChannelWorker;
-import org.waggle.executor.score.ScoreWorker;
 
 /**
  * Runs a sampler that the user names for use outside a training run.
