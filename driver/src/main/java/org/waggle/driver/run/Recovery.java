@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.apache.spark.SparkExecutorInfo;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.failure.FailureKind;
@@ -94,13 +95,19 @@ final class Recovery {
         spark.getPersistentRDDs().values().stream()
                 .filter(kept -> !foreign.contains(kept.id()))
                 .forEach(kept -> kept.unpersist(false));
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(rpcTimeoutSeconds() + PATIENCE_SECONDS);
         while (runningTasks() > 0 && System.nanoTime() < end) {
             if (!paused()) {
                 return false;
             }
         }
         return runningTasks() == 0;
+    }
+
+    /** Spark never answers a task's request for a shuffle that was just released, so the task waits this long. */
+    private long rpcTimeoutSeconds() {
+        SparkConf conf = spark.getConf();
+        return conf.getTimeAsSeconds("spark.rpc.askTimeout", conf.get("spark.network.timeout", "120s"));
     }
 
     private int runningTasks() {
