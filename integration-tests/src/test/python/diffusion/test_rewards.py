@@ -103,8 +103,9 @@ def test_a_python_reward_for_text_is_refused(pipelines, waggle, tmp_path):
 @pytest.mark.parametrize("kind", ["python", "trl"])
 def test_check_refuses_a_python_reward_for_text(kind, pipelines, waggle, tmp_path):
     (tmp_path / "text.py").write_text("def reward(completions, **kwargs):\n    return [len(c) for c in completions]\n")
+    reward = {"type": kind, "file": str(tmp_path / "text.py")}
     recipe = {"models": {"policy": str(pipelines("ddim"))}, "task": "prompts", "phases": [{"type": "raft", "steps": 1}]}
-    (tmp_path / "recipe.yaml").write_text(json.dumps(recipe | {"rewards": {"type": kind, "file": str(tmp_path / "text.py")}}))
+    (tmp_path / "recipe.yaml").write_text(json.dumps(recipe | {"rewards": {"text": reward}}))
 
     code, _, error = waggle.execute(["check", str(tmp_path / "recipe.yaml")], b"")
 

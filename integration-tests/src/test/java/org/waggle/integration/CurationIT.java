@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reward model ensembles, and {@code waggle curate}. */
+@Tag("slow")
 @ExtendWith(SharedSpark.class)
 class CurationIT {
     private static final Path CHAT_MODEL =

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.waggle.integration.component.RecordingObjective;
 import org.yaml.snakeyaml.Yaml;
 
 /** Every method that {@code waggle methods} lists makes an update on a chat model, and its loss sees all turns. */
+@Tag("slow")
 @ExtendWith(SharedSpark.class)
 class EveryMethodIT {
     private static final ComponentRegistry COMPONENTS = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());

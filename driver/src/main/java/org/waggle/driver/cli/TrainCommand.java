@@ -184,8 +184,7 @@ final class TrainCommand implements Callable<Integer> {
                 || !recipes.overrides().stream().allMatch(RecipeReader::appliesOnResume)
                 || !parts.settings().isEmpty()) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings"
-                            + " such as --steps)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings such as --steps)");
         }
         Storage storage = spark.storage();
         RunFolder opened = RunFolder.open(storage, storage.qualified(root));

@@ -98,8 +98,8 @@ class RankedAnswersTest {
                             "accuracy                         0.5000 ± 0.5000",
                             "mrr                              0.7500 ± 0.2500");
             assertThat(said.err())
-                    .contains("2 of 5 answers have no score and rank last, the first because: Cannot read the judge's"
-                            + " verdict");
+                    .contains(
+                            "2 of 5 answers have no score and rank last, the first because: Cannot read the judge's verdict");
 
             String none = file("{'prompt': '3+4=', 'completions': ['x', 'x'], 'right': [0]}\n");
             assertThat(ranked(none, "--reward", server.judge("")).err())

@@ -186,8 +186,8 @@ class PairObjectivesTest {
     void whatIsNoPairIsRefused() {
         assertThatThrownBy(() -> new Slic(1).loss(item(1, 1), List.of(side(-1, -1)), TWO_ITEMS))
                 .isInstanceOf(RunException.class)
-                .hasMessage("Invalid training item of group s000001-n0-g00003: 1 sequences (must be 2: chosen and"
-                        + " rejected)");
+                .hasMessage(
+                        "Invalid training item of group s000001-n0-g00003: 1 sequences (must be 2: chosen and rejected)");
     }
 
     @Test

@@ -81,14 +81,14 @@ public record ModelReward(
 
         @Later
         @Default("auto")
-        @Doc("Input of an encoder: pair (the tokenizer's text pair), joined (prompt and completion as one text),"
-                + " completion, or auto (as it was trained, else pair).")
+        @Doc(
+                "Input of an encoder: pair (the tokenizer's text pair), joined (prompt and completion as one text), completion, or auto (as it was trained, else pair).")
         EncoderInput input,
 
         @Later
         @Default("false")
-        @Doc("Whether an encoder truncates an input that exceeds its context length, the longer text first, instead"
-                + " of failing. One trained with truncate always does.")
+        @Doc(
+                "Whether an encoder truncates an input that exceeds its context length, the longer text first, instead of failing. One trained with truncate always does.")
         boolean truncate)
         implements ModelJudge {
     /** The scale of the score. */
@@ -189,14 +189,12 @@ public record ModelReward(
         ScoreHead.of(this, spec);
         if (spec.shape().isEncoder() && !separator.isEmpty()) {
             throw RunException.input(
-                    "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key,"
-                            + " or use a decoder as a process reward model)",
+                    "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key, or use a decoder as a process reward model)",
                     model);
         }
         if (!spec.shape().isEncoder() && (truncate || input != EncoderInput.AUTO)) {
             throw RunException.input(
-                    "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as"
-                            + " BERT)",
+                    "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as BERT)",
                     truncate ? "truncate" : "input", model);
         }
     }

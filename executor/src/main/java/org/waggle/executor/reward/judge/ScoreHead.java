@@ -29,8 +29,7 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
         List<String> names = config.labels(spec.shape().values());
         if (reward.label().isEmpty() && reward.heads() == Heads.AUTO && names.size() > 1 && !config.isEnsemble()) {
             throw RunException.input(
-                    "Missing value: label of reward model %s (it has the labels %s; set the one to reward, such as"
-                            + " label: %s)",
+                    "Missing value: label of reward model %s (it has the labels %s; set the one to reward, such as label: %s)",
                     reward.model(), String.join(", ", names), names.get(names.size() - 1));
         }
         return new ScoreHead(
