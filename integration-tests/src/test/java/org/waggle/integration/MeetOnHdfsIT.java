@@ -30,6 +30,10 @@ class MeetOnHdfsIT {
     private static final int KILLS = 2;
     private static final List<String> JOBS = List.of("ada", "ben", "cyd");
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** Each poll reads from HDFS, which shares the cores with three jobs. */
+    private static final int POLL_MILLIS = 100;
+
     private static final Storage STORAGE = new Storage(new Configuration());
 
     @TempDir
@@ -74,7 +78,7 @@ class MeetOnHdfsIT {
         for (int kill = 0; kill < KILLS; kill++) {
             int step = WARM_UP + (int) new Seed(seed).at(kill).below(STEPS - WARM_UP - 1);
             try (WaggleProcess process = WaggleProcess.of(own, command)) {
-                process.await(() -> hasStep(run, step)).kill();
+                process.await(() -> hasStep(run, step), PATIENCE, POLL_MILLIS).kill();
             }
             if (kill == 0 && run.endsWith(JOBS.get(0))) {
                 cluster.stopDataNode(0);

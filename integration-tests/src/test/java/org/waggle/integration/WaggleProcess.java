@@ -70,12 +70,20 @@ final class WaggleProcess implements AutoCloseable {
 
     /** Waits until something is so, while the process runs. */
     WaggleProcess await(BooleanSupplier condition) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (!process.isAlive() || System.nanoTime() > end) {
-                throw new AssertionError("It did not happen. " + err());
+        return await(condition, PATIENCE, POLL_MILLIS);
+    }
+
+    /** As above, for a condition that is expensive to test or slow to come true. */
+    WaggleProcess await(BooleanSupplier condition, Duration patience, int pollMillis)
+            throws IOException, InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        // Read before the condition, which the process may make true just before it exits.
+        for (boolean wasAlive = process.isAlive(); !condition.getAsBoolean(); wasAlive = process.isAlive()) {
+            if (!wasAlive || System.nanoTime() > end) {
+                String why = wasAlive ? "within " + patience : "before exit code " + process.exitValue();
+                throw new AssertionError("It did not happen %s. %s%s".formatted(why, Files.readString(out), err()));
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(pollMillis);
         }
         return this;
     }
