@@ -1,5 +1,6 @@
 package org.waggle.common.data;
 
+import java.util.Comparator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
@@ -34,5 +35,15 @@ public final class Softmax {
     public static double softMean(double[] values, double scale) {
         return (logSum(DoubleStream.of(values).map(value -> scale * value).toArray()) - Math.log(values.length))
                 / scale;
+    }
+
+    /** Returns the indices of the {@code count} largest values, largest first; of equal ones, the earlier first. */
+    public static int[] best(double[] values, int count) {
+        return IntStream.range(0, values.length)
+                .boxed()
+                .sorted(Comparator.comparingDouble(i -> -values[i]))
+                .limit(count)
+                .mapToInt(Integer::intValue)
+                .toArray();
     }
 }

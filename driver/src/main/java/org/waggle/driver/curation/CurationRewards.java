@@ -3,15 +3,12 @@ package org.waggle.driver.curation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.driver.spark.HubShipping;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.reward.judge.LoadedModel;
@@ -35,21 +32,10 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
                 .map(loaded -> loaded.validated(storage))
                 .toList();
         List<ScoreWorker> workers = criteria.rewards().stream()
-                .map(recipe -> TextScorer.of(
-                        qualified(recipe, storage), timeoutSeconds, FailedReward.DROP, new Seed(0), text -> new int[0]))
-                .map(TextScorer::rewards)
+                .map(recipe -> ScoreWorker.of(
+                        LoadedModel.qualified(recipe, storage), timeoutSeconds, FailedReward.DROP, new Seed(0)))
                 .toList();
         return new CurationRewards(workers, models);
-    }
-
-    /** Executors have another working directory. */
-    private static RewardRecipe qualified(RewardRecipe recipe, Storage storage) {
-        Map<String, Reward> rewards = recipe.channels();
-        rewards.replaceAll((name, reward) -> reward.asking(model -> {
-            Path folder = storage.qualified(model);
-            return storage.exists(folder) ? folder.toString() : model;
-        }));
-        return new RewardRecipe(rewards, recipe.composer());
     }
 
     /** Returns the channels of all rewards, under distinct names. */

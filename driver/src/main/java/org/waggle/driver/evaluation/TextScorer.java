@@ -24,12 +24,9 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
-import org.waggle.common.spi.StepContext;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -54,11 +51,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
             FailedReward whenFailed,
             Seed seed,
             Function<String, int[]> tokens) {
-        return new TextScorer(
-                new ScoreWorker(
-                        new ChannelWorker(recipe.channels(), timeoutSeconds, whenFailed, StepContext.single(seed)),
-                        new Guarded<>("composer", recipe.composer(), timeoutSeconds)),
-                tokens);
+        return new TextScorer(ScoreWorker.of(recipe, timeoutSeconds, whenFailed, seed), tokens);
     }
 
     /** The same judge for problems that may lack some columns. */

@@ -6,6 +6,7 @@ import java.util.UUID;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Job;
+import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.reward.external.AdaptedPython;
 import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonProgram;
@@ -19,11 +20,9 @@ record JobCode(String run, Job job) implements AutoCloseable {
     /** Binds a job to code, by the files that it names. */
     static JobCode bind(Job job, Map<String, PythonCode> code, SparkConf spark) {
         String run = UUID.randomUUID().toString();
-        String sparkPython = spark.get("spark.pyspark.python", System.getenv().getOrDefault("PYSPARK_PYTHON", ""));
         return new JobCode(run, (Job) Components.replace(job, AdaptedPython.class, part -> {
             PythonCode own = Objects.requireNonNull(code.get(part.file()), part.file());
-            String python = part.executable().isBlank() ? sparkPython : part.executable();
-            return part.bind(new PythonProgram(run, part.file(), python, () -> own));
+            return part.bind(new PythonProgram(run, part.file(), RunCode.interpreter(part, spark), () -> own));
         }));
     }
 

@@ -7,22 +7,20 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.SamplerFit;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Sampler;
-import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
-import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.LoadedModel;
-import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
 
@@ -83,9 +81,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
         recipe.rewards().values().forEach(each -> requireSupport(rewardName, each, model));
         LoadedModel.of(recipe).forEach(loaded -> loaded.validated(storage));
         Components.find(recipe.rewards(), ModelReader.class).forEach(each -> each.validateModel(storage));
-        return new ScoreWorker(
-                new ChannelWorker(recipe.channels(), REWARD_SECONDS, StepContext.single(seed)),
-                new Guarded<>("composer", recipe.composer(), REWARD_SECONDS));
+        return ScoreWorker.of(LoadedModel.qualified(recipe, storage), REWARD_SECONDS, FailedReward.STOP, seed);
     }
 
     private static void requireSupport(String name, Component component, ModelSpec model) {

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.waggle.common.recipe.Components;
@@ -27,7 +28,7 @@ public final class RunCode implements AutoCloseable {
     private final String run = UUID.randomUUID().toString();
     private final Map<String, Broadcast<byte[]>> archives = new TreeMap<>();
     private final Schedule schedule;
-    private final String sparkPython;
+    private final SparkConf conf;
 
     /**
      * Broadcasts the code.
@@ -38,8 +39,7 @@ public final class RunCode implements AutoCloseable {
     public RunCode(JavaSparkContext spark, Recipe recipe, Map<String, PythonCode> code) {
         code.forEach((file, packed) -> archives.put(file, spark.broadcast(packed.archive())));
         this.schedule = new Schedule(recipe);
-        this.sparkPython =
-                spark.getConf().get("spark.pyspark.python", System.getenv().getOrDefault("PYSPARK_PYTHON", ""));
+        this.conf = spark.getConf();
     }
 
     /** Returns a node's rewards for a training step. */
@@ -70,8 +70,15 @@ public final class RunCode implements AutoCloseable {
 
     private PythonProgram program(PythonComponent component) {
         Broadcast<byte[]> archive = Objects.requireNonNull(archives.get(component.file()), component.file());
-        String python = component.executable().isBlank() ? sparkPython : component.executable();
-        return new PythonProgram(run, component.file(), python, () -> new PythonCode(archive.value()));
+        return new PythonProgram(
+                run, component.file(), interpreter(component, conf), () -> new PythonCode(archive.value()));
+    }
+
+    /** Returns the Python interpreter that a component names, else PySpark's; empty for the default. */
+    public static String interpreter(PythonComponent component, SparkConf conf) {
+        return component.executable().isBlank()
+                ? conf.get("spark.pyspark.python", System.getenv().getOrDefault("PYSPARK_PYTHON", ""))
+                : component.executable();
     }
 
     @Override

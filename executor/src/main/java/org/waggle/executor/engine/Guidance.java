@@ -70,7 +70,6 @@ final class Guidance {
                 .flatMap(row -> IntStream.of(tokens.get(row)).map(any -> row))
                 .toArray();
         int[] ids = tokens.stream().flatMapToInt(IntStream::of).toArray();
-        return Tensors.longs(
-                scope, IntStream.concat(IntStream.of(rows), IntStream.of(ids)).toArray(), 2, ids.length);
+        return Tensors.longs(scope, Padding.pairs(rows, ids), 2, ids.length);
     }
 }

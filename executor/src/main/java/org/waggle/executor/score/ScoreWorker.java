@@ -13,7 +13,10 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
@@ -28,6 +31,13 @@ import org.waggle.executor.rollout.CandidateScorer;
  * @param composer makes one reward of them
  */
 public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) implements CandidateScorer {
+    /** Returns a worker for use outside a training run. */
+    public static ScoreWorker of(RewardRecipe recipe, int timeoutSeconds, FailedReward whenFailed, Seed seed) {
+        return new ScoreWorker(
+                new ChannelWorker(recipe.channels(), timeoutSeconds, whenFailed, StepContext.single(seed)),
+                new Guarded<>("composer", recipe.composer(), timeoutSeconds));
+    }
+
     /** The groups with their rewards, in their order. */
     public List<ScoredGroup> score(List<Group> groups) {
         return ScoringQueue.score(groups, group -> channels, this::compose);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeWriter;
@@ -42,6 +43,16 @@ public record LoadedModel(String key, ModelJudge reward, JudgeModel model) {
         return found;
     }
 
+    /** Returns the rewards with absolute paths to their models, since executors have another working directory. */
+    public static RewardRecipe qualified(RewardRecipe recipe, Storage storage) {
+        Map<String, Reward> rewards = recipe.channels();
+        rewards.replaceAll((name, reward) -> reward.asking(model -> {
+            Path folder = storage.qualified(model);
+            return storage.exists(folder) ? folder.toString() : model;
+        }));
+        return new RewardRecipe(rewards, recipe.composer());
+    }
+
     /**
      * Reads the model without its weights, and validates the reward's settings against it.
      *
@@ -61,7 +72,8 @@ public record LoadedModel(String key, ModelJudge reward, JudgeModel model) {
     private static void collect(String key, Object value, List<LoadedModel> found) {
         if (value instanceof ModelJudge reward) {
             reward.asked().ifPresent(model -> found.add(new LoadedModel(key, reward, model)));
-        } else if (value instanceof Map<?, ?> map) {
+        }
+        if (value instanceof Map<?, ?> map) {
             map.forEach((name, entry) -> collect(key + "." + name, entry, found));
         } else if (value instanceof List<?> list) {
             IntStream.range(0, list.size()).forEach(index -> collect(key + "[" + index + "]", list.get(index), found));

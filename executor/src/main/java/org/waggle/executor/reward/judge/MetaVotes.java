@@ -2,7 +2,6 @@ package org.waggle.executor.reward.judge;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -15,6 +14,7 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
+import org.waggle.common.data.Softmax;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
@@ -71,15 +71,11 @@ public record MetaVotes(
         double[] ratings = readable.stream()
                 .mapToDouble(vote -> rating(vote, group, context))
                 .toArray();
-        return IntStream.range(0, ratings.length)
-                .boxed()
-                .sorted(Comparator.comparingDouble(vote -> -ratings[vote]))
-                .limit(BigDecimal.valueOf(keep)
-                        .multiply(BigDecimal.valueOf(ratings.length))
-                        .setScale(0, RoundingMode.CEILING)
-                        .longValue())
-                .map(readable::get)
-                .toList();
+        int kept = BigDecimal.valueOf(keep)
+                .multiply(BigDecimal.valueOf(ratings.length))
+                .setScale(0, RoundingMode.CEILING)
+                .intValue();
+        return IntStream.of(Softmax.best(ratings, kept)).mapToObj(readable::get).toList();
     }
 
     private double rating(Vote vote, Group group, StepContext context) {

@@ -1,6 +1,5 @@
 package org.waggle.search.branch;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Completion;
@@ -28,15 +27,5 @@ public final class Candidates {
         return IntStream.range(0, completions.size())
                 .mapToObj(i -> completions.get(i).as(i, Origin.PROMPT))
                 .toList();
-    }
-
-    /** Returns the indices of the {@code count} highest scores, best first; of equal ones, the earlier first. */
-    public static int[] best(double[] scores, int count) {
-        return IntStream.range(0, scores.length)
-                .boxed()
-                .sorted(Comparator.comparingDouble(i -> -scores[i]))
-                .limit(count)
-                .mapToInt(Integer::intValue)
-                .toArray();
     }
 }

@@ -13,6 +13,7 @@ import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
+import org.waggle.executor.objective.Logistic;
 import org.waggle.search.branch.Branch;
 import org.waggle.search.branch.Branches;
 import org.waggle.search.branch.Candidates;
@@ -120,8 +121,8 @@ public record AdaptiveCompute(
                 branches.fork(IntStream.range(0, 2 * size).map(i -> i % size).toArray());
                 evaluate(branches, copies);
             };
-            Runnable prune = () ->
-                    living.retainAll(IntStream.of(Candidates.best(scores(copies), (int) Math.ceil(survivors * size)))
+            Runnable prune =
+                    () -> living.retainAll(IntStream.of(Softmax.best(scores(copies), (int) Math.ceil(survivors * size)))
                             .mapToObj(branches::get)
                             .toList());
             return Search.inTurn(
@@ -159,7 +160,7 @@ public record AdaptiveCompute(
         private double[] scores(List<Branch> evaluated) {
             return evaluated.stream()
                     .map(branch -> branch.candidates().logp())
-                    .mapToDouble(logp -> 1 / (1 + Math.exp(logp[1] - logp[0])))
+                    .mapToDouble(logp -> Logistic.sigmoid(logp[0] - logp[1]))
                     .toArray();
         }
 

@@ -95,7 +95,7 @@ public record EarlyRejection(
 
         private void reject() {
             int[] before = alive;
-            alive = IntStream.of(Candidates.best(branches.score(living()), beams))
+            alive = IntStream.of(Softmax.best(branches.score(living()), beams))
                     .map(i -> before[i])
                     .toArray();
         }

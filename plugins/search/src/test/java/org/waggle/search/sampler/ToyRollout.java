@@ -201,9 +201,7 @@ final class ToyRollout implements Sampler.Rollout, DecodingSession, Sampler.Text
         List<Candidates> all = new ArrayList<>();
         for (int i = 0; i < slots.length; i++) {
             double[] probabilities = model.apply(sequences[slots[i]]);
-            int[] tokens = IntStream.concat(
-                            IntStream.of(org.waggle.search.branch.Candidates.best(probabilities, top)),
-                            IntStream.of(named.get(i)))
+            int[] tokens = IntStream.concat(IntStream.of(Softmax.best(probabilities, top)), IntStream.of(named.get(i)))
                     .toArray();
             float[] logp = new float[tokens.length];
             IntStream.range(0, logp.length).forEach(j -> logp[j] = (float) Math.log(probabilities[tokens[j]]));
