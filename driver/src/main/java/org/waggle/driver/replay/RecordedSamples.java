@@ -88,8 +88,8 @@ public record RecordedSamples(String folder, long groups, double temperature) im
                 .withColumn(
                         PLACE,
                         row_number()
-                                // One partition is meant: names of groups are few, and Spark needn't warn of it.
-                                .over(Window.partitionBy(lit(0)).orderBy(RUN, GROUP))
+                                // One partition is enough, as it holds only the names of groups.
+                                .over(Window.orderBy(RUN, GROUP))
                                 .cast("bigint")
                                 .minus(lit(1)));
         rows.join(places, new String[] {RUN, GROUP})
