@@ -25,7 +25,9 @@ record ComparisonTable(List<String> head, List<List<String>> rows) {
             List<String> row = new ArrayList<>(List.of(
                     arm.arm(),
                     Integer.toString(arm.results().size()),
-                    arm.before().text(DECIMALS),
+                    arm.results().stream().allMatch(ComparisonTable::hasBefore)
+                            ? arm.before().text(DECIMALS)
+                            : "–",
                     arm.after().text(DECIMALS),
                     NumberText.grouped(arm.samples().value()),
                     arm.minutes().text(1)));
@@ -49,11 +51,16 @@ record ComparisonTable(List<String> head, List<List<String>> rows) {
                         .map(run -> List.of(
                                 run.arm(),
                                 Long.toString(run.seed()),
-                                NumberText.fixed(run.before(), DECIMALS),
+                                hasBefore(run) ? NumberText.fixed(run.before(), DECIMALS) : "–",
                                 NumberText.fixed(run.after(), DECIMALS),
                                 NumberText.grouped((double) run.samples()),
                                 NumberText.fixed(run.minutes(), 1)))
                         .toList());
+    }
+
+    /** A run that is evaluated only at its end has no earlier value. */
+    private static boolean hasBefore(ArmResult run) {
+        return run.curve().size() > 1;
     }
 
     String markdown() {
