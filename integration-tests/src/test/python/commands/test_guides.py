@@ -4,7 +4,7 @@ import os
 import re
 import shlex
 
-from support.cli import LAUNCHER, ROOT, run, shared_jvm
+from support.cli import LAUNCHER, ROOT, SPARK, from_jsonl, run, shared_jvm
 
 
 def first_block(page: str, language: str) -> str:
@@ -27,3 +27,13 @@ def test_trying_a_reward(tmp_path):
     output = run("bash", "-c", first_block("rewards.md", "bash"), cwd=tmp_path, PATH=f"{LAUNCHER.parent}:{os.environ['PATH']}")
 
     assert output == first_block("rewards.md", "text")
+
+
+def test_searching_a_gymnasium_environment(tmp_path):
+    (tmp_path / "pole.py").write_text(first_block("methods/exploration.md", "python"))
+    (tmp_path / "my.yaml").write_text(first_block("methods/exploration.md", "yaml"))
+
+    run(LAUNCHER, "train", "my.yaml", "--run", "run", *SPARK, cwd=tmp_path)
+
+    last = from_jsonl((tmp_path / "run/metrics.jsonl").read_text())[-1]
+    assert last["eval/search/best-return"] > 100  # Random actions balance the pole for about 22 steps.
