@@ -7,8 +7,8 @@ models: {policy: {type: from-config, path: recipes/models/digits, prompts: {type
 task: digits
 rewards: {ink: brightness, legible: digit-match}
 evaluators:
-  ink: {type: greedy, problems: 256, channel: ink, max-tokens: 10}
-  legible: {type: greedy, problems: 256, channel: legible, max-tokens: 10}
+  ink: &scored {type: mean-score, problems: 256, samples: 1, channel: ink, sampling: {max-tokens: 10, temperature: 0}}
+  legible: {<<: *scored, channel: legible}
   varied: {type: diversity, problems: 40, sampling: {max-tokens: 10}}
 engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-lane: 1, shards: 1, slots: 128,
   micro-batch-tokens: 2560, precision: float32}

@@ -33,7 +33,9 @@ public record TreeSampling(
         @Default("20") @Doc(STEPS) int steps,
         @Default("1") @Doc(NOISE) double noise,
 
-        @Default("32") @Doc("Rollouts that grow a group's tree, >= 1.")
+        @Default("128")
+        @Doc(
+                "Rollouts that grow a group's tree, >= 1. The first width^(1 / (1 - alpha)), 32 by default, all start from new noise, as in best-of-N.")
         int rollouts,
 
         @Default("5")
