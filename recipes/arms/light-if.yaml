@@ -1,5 +1,5 @@
 # Ablation of Light-IF (arXiv:2508.03178) with equal samples and updates: a binary reward, partial credit, and partial
-# credit with the entropy bonus.
+# credit with the entropy bonus at two scales.
 #
 #   ./waggle compare recipes/arms/light-if.yaml
 name: light-if-arms
@@ -18,3 +18,6 @@ arms:
   - name: each-with-entropy
     recipe: ../testbeds/instructions.yaml
     set: []
+  - name: each-with-more-entropy
+    recipe: ../testbeds/instructions.yaml
+    set: [phases.rl.objective.scale=1]

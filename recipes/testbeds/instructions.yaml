@@ -1,22 +1,23 @@
 # Generating strings under constraints: SFT on noisy data, then light-if.
 #
 #   ./waggle train recipes/testbeds/instructions.yaml
-models: {policy: {type: random-llama, alphabet: " ,=abcdefghijklmnopqrstuvwxyz0123456789", max-positions: 128}}
-task: {type: instructions, prompt: "{constraints}=", demonstration-noise: 0.3, held-out: 512}
+models: {policy: {type: random-llama, alphabet: " ,=ABCDabcdefghijklmnopqrstuvwxyz0123456789", max-positions: 80,
+  hidden-size: 64, intermediate-size: 128}}
+task: {type: instructions, constraints: 4, letters: ABCD, max-length: 5, prompt: "{constraints}=", demonstration-noise: 0.3}
 rewards: {all: {type: instruction-following, partial-credit: false}, each: instruction-following}
-evaluators: {held-out: {type: pass-at-k, problems: 512, channel: all, samples: 4, k: [1, 4],
-  sampling: {max-tokens: 16}}}
-engine: {lanes: 2, threads-per-lane: 1, rollout-lanes: 2, threads-per-rollout-lane: 1, shards: 2, slots: 256,
-  gradient-checkpointing: false, precision: float32}
+evaluators: {held-out: {type: pass-at-k, problems: 256, channel: all, samples: 4, k: [1, 4], sampling: {max-tokens: 8}}}
+engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, shards: 1, slots: 256,
+  micro-batch-tokens: 4096, gradient-checkpointing: false, precision: float32}
+checkpoints: {best: ""}
 phases:
-  - {type: sft, name: warm-up, steps: 300, batch-size: 64,
-      optimizer: {learning-rate: 4e-3, beta2: 0.95, schedule: {shape: constant, final-fraction: 1}}, evaluate-every: 0}
+  - {type: sft, name: warm-up, steps: 600, batch-size: 32, evaluate-every: 0,
+      optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 10, final-fraction: 0.1}}}
   - type: light-if
     name: rl
-    steps: 30
-    problems: 64
-    sampler: {settings: {max-tokens: 16}}
+    steps: 20
+    problems: 16
+    sampler: {settings: {max-tokens: 8}}
     composer: {type: weighted-sum, weights: {all: 0, each: 1}}
     objective: {scale: 0.02}
-    optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}
+    optimizer: {learning-rate: 3e-4, beta2: 0.95, schedule: {shape: linear, warm-up: 2}}
     evaluate-every: 0
