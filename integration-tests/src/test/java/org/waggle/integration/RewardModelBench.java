@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,8 +70,8 @@ class RewardModelBench {
         Path run = letters.train("scorers", letters.write("noisy", 2048, NOISE), with(MEMBERS, "gold"), phases);
         String members =
                 ensemble(MEMBERS.stream().map(member -> trained(run, member)).toList());
-        // The first pairs of those that the members were trained on.
-        String noisy = letters.write("noisy", 512, NOISE);
+        String noisy = letters.write("noisy", 2048, NOISE);
+        Map<String, String> tasks = new TreeMap<>(Map.of("noisy", noisy, "clean", letters.write("clean", 2048, 0)));
 
         for (Curated curated : List.of(
                 letters.curate(noisy, "strength", "--reward", members),
@@ -80,6 +82,20 @@ class RewardModelBench {
             log(seed, name + " recall", noise.recall());
             log(seed, name + " remaining", noise.remaining());
             log(seed, name + " kept", noise.kept());
+            tasks.put(name, curated.task());
+        }
+        logAccuracies(letters, tasks);
+    }
+
+    /** Trains a reward model on each task, and tests it on correct labels. */
+    private static void logAccuracies(LetterPairs letters, Map<String, String> tasks) throws IOException {
+        String test = letters.write("test", TESTED, 0);
+        List<String> phases = new ArrayList<>();
+        tasks.forEach((name, task) -> phases.add(training(name, 32, 64, "task: " + task)));
+        tasks.keySet().forEach(name -> phases.add(scoring("of-" + name, test, TESTED, reward(name))));
+        Path run = letters.train("retrained", test, List.copyOf(tasks.keySet()), phases);
+        for (String name : tasks.keySet()) {
+            log(letters.seed(), name + " accuracy", new Misranked(LetterPairs.pairs(run, "of-" + name)).accuracy());
         }
     }
 
@@ -87,7 +103,7 @@ class RewardModelBench {
         return Stream.concat(models.stream(), Stream.of(other)).toList();
     }
 
-    private static void log(long seed, String name, double value) throws IOException {
+    static void log(long seed, String name, double value) throws IOException {
         String line = String.format(Locale.ROOT, "%s\t%d\t%.4f%n", name, seed, value);
         Files.writeString(Path.of(System.getProperty("waggle.bench")), line, CREATE, APPEND);
     }
