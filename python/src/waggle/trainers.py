@@ -41,6 +41,7 @@ __all__ = [
     "Luce",
     "MasterRm",
     "MetaRewardModel",
+    "MetaRm",
     "MultiTurn",
     "Oni",
     "Orpo",
@@ -647,6 +648,20 @@ class MetaRewardModel(LabelledPhase):
     """
 
     name = "meta-reward-model"
+
+
+class MetaRm(PairsPhase):
+    """Adapts a reward model to a policy's completions without new labels (MetaRM). Requires a score phase on labelled
+    pairs, and a sample phase of the policy, whose completions it pairs up.
+
+    Paper: Secrets of RLHF in Large Language Models Part II: Reward Modeling, arXiv:2401.06080
+
+    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    objective=meta-rm, reference=auto, task=query.
+    """
+
+    name = "meta-rm"
 
 
 class MultiTurn(RlPhase):

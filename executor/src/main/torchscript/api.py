@@ -21,7 +21,7 @@ from onednn import reordered
 from optimizer import measure_gradient, update_shard
 from recording import begin_recording, end_recording, forget, replay
 from sampling import Sampling, filter_scores, sample
-from scoring import scored
+from scoring import scored, write_scores
 from slots import copy_slots, empty_slots
 from spans import unpack_spans
 from training import all_weights, backward, forward, frozen
@@ -72,12 +72,12 @@ def forward_pass(
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,  # [2]: eps, temperature
-    out: Tensor,  # [2 + n, N]: gets log-probabilities, entropies and the n values
+    out: Tensor,  # [2 + n, N]: gets log-probabilities, entropies and the n values; see write_scores()
 ) -> List[Tensor]:
     """Returns what backward_pass() takes as saved."""
     model = decoder(weights, frequencies, numbers, float(reals[0]))
     saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies))
-    out.copy_(saved[-1])
+    write_scores(out, saved[-1], saved[-2])
     return saved
 
 

@@ -15,7 +15,7 @@ from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_pr
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward
 from onednn import reordered
 from sampling import Sampling
-from scoring import scored
+from scoring import scored, write_scores
 from spans import unpack_spans
 from stages import infer, stages_backward, stages_forward
 from tape import Trained, network
@@ -35,7 +35,8 @@ def score(
     """Writes the scores of forward_pass() to out."""
     net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
-    out.copy_(scores_forward(infer(net, batch), net, chosen))
+    final = infer(net, batch)
+    write_scores(out, scores_forward(final, net, chosen), scored_rows(final, net, chosen))
 
 
 def head_gradient_norms(
@@ -74,7 +75,7 @@ def forward_pass(
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
     scores = scores_forward(final, net, chosen)
-    out.copy_(scores)
+    write_scores(out, scores, scored_rows(final, net, chosen))
     saved.extend([final, scores])
     return saved
 

@@ -45,16 +45,23 @@ def heads_forward(h: Tensor, heads: Heads, scored: Scored) -> Tensor:
     return scores
 
 
+def write_scores(out: Tensor, scores: Tensor, h: Tensor) -> None:
+    """Writes scores [2 + n, N] to out. If that has H more rows, they get the hidden states [N, H]."""
+    out.copy_(scores if out.size(0) == scores.size(0) else torch.cat([scores, h.float().t()]))
+
+
 def heads_backward(h: Tensor, heads: Heads, dheads: Heads, scored: Scored, scores: Tensor, dscores: Tensor) -> Tensor:
-    """Adds the heads' gradients to dheads and returns dL/dh, given dscores = dL/dscores [2 + n, N] on the CPU."""
+    """Adds the heads' gradients to dheads and returns dL/dh. dscores, on the CPU, has the rows of write_scores()."""
     lm, dlm = heads.lm, dheads.lm
     if lm is not None and dlm is not None:
         dh = head_backward(h, lm, dlm.weight, scored.targets, scores, dscores, scored.temperature, heads.chunk)
     else:
         dh = torch.zeros_like(h)
     if heads.values.size(0) > 0:
-        dvalues = dscores[2:].to(device=h.device, non_blocking=True)
+        dvalues = dscores[2 : scores.size(0)].to(device=h.device, non_blocking=True)
         values_backward(h, heads.values, dheads.values, dheads.value_bias, dvalues, dh)
+    if dscores.size(0) > scores.size(0):
+        dh.add_(dscores[scores.size(0) :].t().to(dh))
     return dh
 
 

@@ -32,6 +32,10 @@ active-reward-model:
   recipe: *with-reward-model
   before: [*heads, {type: score, model: policy, rewards: *learned}]
   keys: {model: scorer}
+meta-rm:
+  recipe: *with-reward-model
+  before: [{type: score, model: policy}, {type: sample, model: policy}]
+  keys: {model: scorer}
 polar:
   recipe: *with-reward-model
   before: [{type: grpo, model: policy}, {type: sample, model: policy}]

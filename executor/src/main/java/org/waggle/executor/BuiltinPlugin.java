@@ -53,12 +53,14 @@ import org.waggle.executor.objective.BradleyTerry;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
+import org.waggle.executor.objective.Contrastive;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
 import org.waggle.executor.objective.EntropySft;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
+import org.waggle.executor.objective.MetaRm;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
@@ -170,6 +172,8 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Objective.class, "binary-cross-entropy", BinaryCrossEntropy.class)
                 .add(Objective.class, "squared-error", SquaredError.class)
                 .add(Objective.class, "bradley-terry", BradleyTerry.class)
+                .add(Objective.class, "contrastive", Contrastive.class)
+                .add(Objective.class, "meta-rm", MetaRm.class)
                 .add(Objective.class, "dpo", Dpo.class)
                 .add(Objective.class, "ipo", Ipo.class)
                 .add(Objective.class, "hinge", Hinge.class)

@@ -1,6 +1,7 @@
 package org.waggle.common.spi;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.TrainingItem;
 
@@ -29,6 +30,14 @@ public interface Objective extends Component {
      */
     default List<String> attributes() {
         return List.of();
+    }
+
+    /**
+     * Returns whether the model's final hidden state follows its values in {@link TokenArrays#values}, and may have
+     * derivatives. Only a decoder has one.
+     */
+    default boolean readsHiddenStates() {
+        return false;
     }
 
     /** Returns whether its {@link #values} come from a trained head; a diffusion policy computes its own. */
@@ -74,4 +83,18 @@ public interface Objective extends Component {
     default boolean comparesTypical() {
         return false;
     }
+
+    /** Returns the step that moves the weights before this objective's gradient is computed; usually none. */
+    default Optional<InnerStep> innerStep() {
+        return Optional.empty();
+    }
+
+    /**
+     * The inner step of first-order meta-learning (arXiv:1703.03400). An update computes its gradient at θ - learning
+     * rate × ∇loss(θ), on the same batch, and applies it to θ.
+     *
+     * @param objective gives that loss
+     * @param learningRate of plain gradient descent, without clipping
+     */
+    record InnerStep(Objective objective, double learningRate) {}
 }

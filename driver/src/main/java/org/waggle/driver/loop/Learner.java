@@ -2,10 +2,12 @@ package org.waggle.driver.loop;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.OptimizerRecipe;
+import org.waggle.common.spi.Objective;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.GradientStage;
@@ -52,12 +54,7 @@ public final class Learner {
             return new Learned(policies, new WeightedSums());
         }
         context.describe(step.stage("gradient"));
-        try (Gradient gradient = gradientStage.run(
-                workers(step, update, experience),
-                update,
-                experience,
-                policies,
-                step.phase().reference())) {
+        try (Gradient gradient = gradient(step, update, experience, policies)) {
             context.describe(step.stage("update"));
             List<OptimizerRecipe> recipes =
                     context.each(node -> context.nodeRecipes().get(node).optimizer(step.phase()));
@@ -77,6 +74,24 @@ public final class Learner {
         }
     }
 
+    private Gradient gradient(Step step, int update, Experience experience, Policies policies) {
+        BiFunction<Objective, Policies, Gradient> gradient = (objective, at) -> gradientStage.run(
+                workers(objective, step, update, experience),
+                update,
+                experience,
+                at,
+                step.phase().reference());
+        Objective objective = step.phase().objective();
+        if (objective.innerStep().isEmpty()) {
+            return gradient.apply(objective, policies);
+        }
+        Objective.InnerStep inner = objective.innerStep().orElseThrow();
+        try (Gradient first = gradient.apply(inner.objective(), policies);
+                UpdateStage.Trial trial = updateStage.trial(inner.learningRate(), first, policies)) {
+            return gradient.apply(objective, trial.policies());
+        }
+    }
+
     /** The rate of each node that has something to train on, NaN for another, [nodes]. */
     private static double[] rates(Step step, int update, List<OptimizerRecipe> recipes, Experience experience) {
         double[] rates = new double[recipes.size()];
@@ -93,7 +108,7 @@ public final class Learner {
         return (long) step.phase().steps() * step.phase().updatesPerStep();
     }
 
-    private List<GradientWorker> workers(Step step, int update, Experience experience) {
+    private List<GradientWorker> workers(Objective objective, Step step, int update, Experience experience) {
         boolean isOnPolicy = experience.fresh() && experience.plan().updates() == 1;
         Ratios ratios = isOnPolicy ? Ratios.ON_POLICY : Ratios.RECORDED;
         // At the first update, any gap comes from the sampler's arithmetic or from its staleness.
@@ -102,7 +117,7 @@ public final class Learner {
         SamplerMismatch gap = measuresGap ? new SamplerMismatch(step.phase().correction()) : null;
         return experience.plan().totals(update).stream()
                 .map(totals -> new GradientWorker(
-                        context.guarded("objective", step.phase().objective(), step.phase()),
+                        context.guarded("objective", objective, step.phase()),
                         totals,
                         experience.temperature(),
                         context.engine().microBatchTokens(),

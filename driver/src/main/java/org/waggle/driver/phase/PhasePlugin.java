@@ -11,6 +11,7 @@ import org.waggle.executor.reward.judge.JudgeReward;
 import org.waggle.executor.reward.judge.Judgements;
 import org.waggle.executor.reward.judge.MetaVotes;
 import org.waggle.executor.reward.judge.ModelReward;
+import org.waggle.executor.reward.judge.PosteriorReward;
 import org.waggle.executor.reward.judge.ProcessJudge;
 import org.waggle.executor.reward.judge.VerdictForm;
 import org.waggle.executor.reward.judge.VerdictReward;
@@ -24,6 +25,7 @@ public final class PhasePlugin implements Plugin {
                 .add(PhaseRecipe.class, "labelled", Labelled.class)
                 .add(PhaseRecipe.class, "rl", Reinforcement.class)
                 .add(Reward.class, "model", ModelReward.class)
+                .add(Reward.class, "pr-lsvi", PosteriorReward.class)
                 .add(Reward.class, "judge", JudgeReward.class)
                 .add(Reward.class, "verdict", VerdictReward.class)
                 .add(Reward.class, "critiques", Critiques.class)

@@ -1,5 +1,6 @@
 package org.waggle.driver.stage;
 
+import java.nio.FloatBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,38 @@ public final class UpdateStage {
         Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
         gradient.spent();
         return next;
+    }
+
+    /** Computes a copy of the weights after a step of plain gradient descent. The policies stay as they are. */
+    public Trial trial(double learningRate, GradientStage.Gradient gradient, Policies policies) {
+        List<Precision> precisions = context.precisions();
+        ShardCut cut = context.cut();
+        FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, WeightShard> step = (reduced, state) -> {
+            StateShard shard = state.next();
+            OptimizerShard values = shard.values();
+            FloatBuffer slopes = reduced.next().values();
+            float[] moved = values.weights().clone();
+            for (int i = 0; i < moved.length; i++) {
+                moved[i] -= (float) (learningRate * slopes.get(i));
+            }
+            return List.of(WeightShard.of(
+                            precisions.get(cut.node(shard.index())), shard.index(), values.start(), moved))
+                    .iterator();
+        };
+        JavaRDD<WeightShard> weights =
+                gradient.shards().zipPartitions(policies.optimizer(), step).persist(StorageLevel.MEMORY_AND_DISK());
+        weights.count();
+        gradient.spent();
+        return new Trial(new Policies(
+                policies.version(), policies.momentUpdates(), weights, policies.optimizer(), policies.reference()));
+    }
+
+    /** Policies with temporary weights, which Spark keeps until this is closed. */
+    public record Trial(Policies policies) implements AutoCloseable {
+        @Override
+        public void close() {
+            policies.weights().unpersist(false);
+        }
     }
 
     /**

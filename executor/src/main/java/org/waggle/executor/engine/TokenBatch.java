@@ -18,6 +18,7 @@ public final class TokenBatch {
     private final int[] predictors;
     private final int[] targets;
     private final Source source;
+    private final boolean returnsHiddenStates;
 
     /**
      * Sequences that begin alike.
@@ -47,18 +48,41 @@ public final class TokenBatch {
         private static final Source NONE = new Source(List.of(), 1, new float[0][]);
     }
 
-    private TokenBatch(List<Family> families, int[] plan, int[] sizes, int[] predictors, int[] targets, Source source) {
+    private TokenBatch(List<Family> families, int[] plan, int[] sizes, int[] predictors, int[] targets) {
         this.families = List.copyOf(families);
         this.plan = plan;
         this.sizes = sizes;
         this.predictors = predictors;
         this.targets = targets;
+        this.source = Source.NONE;
+        this.returnsHiddenStates = false;
+    }
+
+    private TokenBatch(TokenBatch tokens, Source source, boolean returnsHiddenStates) {
+        this.families = tokens.families;
+        this.plan = tokens.plan;
+        this.sizes = tokens.sizes;
+        this.predictors = tokens.predictors;
+        this.targets = tokens.targets;
         this.source = source;
+        this.returnsHiddenStates = returnsHiddenStates;
     }
 
     /** Returns this batch with the sequences that it was made from. */
     public TokenBatch with(Source other) {
-        return new TokenBatch(families, plan, sizes, predictors, targets, other);
+        return new TokenBatch(this, other, returnsHiddenStates);
+    }
+
+    /**
+     * Returns this batch, for which a decoder appends its {@link ModelShape#hidden} final hidden states to
+     * {@link TokenScores#values}, and backpropagates their derivatives.
+     */
+    public TokenBatch withHiddenStates() {
+        return new TokenBatch(this, source, true);
+    }
+
+    boolean returnsHiddenStates() {
+        return returnsHiddenStates;
     }
 
     /** Returns what it was made from; no sequences outside training. */
@@ -162,7 +186,7 @@ public final class TokenBatch {
                     score(completion, fork, isWhole(families.get(family)) ? fork + 1 : branch(family, completion));
                 }
             }
-            return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets, Source.NONE);
+            return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets);
         }
 
         /** A single sequence needs no branch. */

@@ -231,9 +231,10 @@ abstract class TorchPolicy implements Policy {
         });
     }
 
-    /** Allocates a batch's log-probabilities, entropies and values, [2 + values, N]. */
+    /** Allocates a batch's log-probabilities, entropies, values and any hidden states, [2 + values + hidden, N]. */
     PtNDArray scores(PtNDManager scope, TokenBatch batch) {
-        return Tensors.empty(scope, DataType.FLOAT32, 2 + shape().values(), batch.scored());
+        int hidden = batch.returnsHiddenStates() ? shape().hidden() : 0;
+        return Tensors.empty(scope, DataType.FLOAT32, 2 + shape().values() + hidden, batch.scored());
     }
 
     static TokenScores scores(PtNDArray out) {

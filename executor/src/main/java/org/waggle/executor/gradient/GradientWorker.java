@@ -52,7 +52,9 @@ public record GradientWorker(
     public WeightedSums run(List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference) {
         WeightedSums sums = new WeightedSums();
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, gradient.policy()::cost).cut(items)) {
-            MicroBatch batch = new MicroBatch(micro, objective.component().values());
+            MicroBatch batch = objective.component().readsHiddenStates()
+                    ? MicroBatch.withHiddenStates(micro, gradient.policy().shape())
+                    : new MicroBatch(micro, objective.component().values());
             TokenBatch tokens = batch.tokens();
             TokenScores compared = reference == null || !objective.component().usesReference()
                     ? null

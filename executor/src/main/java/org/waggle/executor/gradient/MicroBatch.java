@@ -8,6 +8,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
@@ -22,15 +23,26 @@ final class MicroBatch {
     private final List<TrainingItem> items;
     private final List<TrainingSequence> sequences;
     private final int values;
+    private final boolean hasHiddenStates;
     private final int places;
 
     /** @param values number of values that are wanted of each place, 0 for none */
     MicroBatch(List<TrainingItem> items, int values) {
+        this(items, values, false);
+    }
+
+    private MicroBatch(List<TrainingItem> items, int values, boolean hasHiddenStates) {
+        this.hasHiddenStates = hasHiddenStates;
         this.items = items;
         this.sequences =
                 items.stream().flatMap(item -> item.sequences().stream()).toList();
         this.values = values;
         this.places = sequences.stream().mapToInt(this::places).sum();
+    }
+
+    /** Returns a micro-batch whose values are all those of a decoder, followed by its final hidden state. */
+    static MicroBatch withHiddenStates(List<TrainingItem> items, ModelShape model) {
+        return new MicroBatch(items, model.values() + model.hidden(), true);
     }
 
     /** Places of a sequence in the row. */
@@ -51,7 +63,8 @@ final class MicroBatch {
                 completions.clear();
             }
         }
-        return TokenBatch.of(families);
+        TokenBatch tokens = TokenBatch.of(families);
+        return hasHiddenStates ? tokens.withHiddenStates() : tokens;
     }
 
     TokenBatch.Source source(int passTokens, float[][] referenceMeans) {

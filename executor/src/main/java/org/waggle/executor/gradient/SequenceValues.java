@@ -2,6 +2,7 @@ package org.waggle.executor.gradient;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.Policy;
@@ -14,15 +15,24 @@ import org.waggle.executor.engine.Policy;
 public record SequenceValues(int microBatchTokens) {
     /** All values before each token of each sequence, and behind the last, [sequences][values][tokens + 1]. */
     public float[][][] of(Policy judge, List<TrainingSequence> sequences) {
-        int count = judge.shape().values();
-        float[][][] values = new float[sequences.size()][count][];
+        return of(judge, sequences, micro -> new MicroBatch(micro, judge.shape().values()));
+    }
+
+    /** The same for a decoder, followed by its final hidden states, [sequences][values + hidden][tokens + 1]. */
+    public float[][][] withHiddenStates(Policy judge, List<TrainingSequence> sequences) {
+        return of(judge, sequences, micro -> MicroBatch.withHiddenStates(micro, judge.shape()));
+    }
+
+    private float[][][] of(
+            Policy judge, List<TrainingSequence> sequences, Function<List<TrainingItem>, MicroBatch> batch) {
+        float[][][] values = new float[sequences.size()][][];
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, judge::cost).cutEach(sequences)) {
-            float[][] said =
-                    judge.score(new MicroBatch(micro, count).tokens(), 1).values();
+            float[][] said = judge.score(batch.apply(micro).tokens(), 1).values();
             int from = 0;
             for (TrainingItem item : micro) {
                 int to = from + item.sequences().get(0).tokens().length + 1;
-                for (int value = 0; value < count; value++) {
+                values[item.samples()[0]] = new float[said.length][];
+                for (int value = 0; value < said.length; value++) {
                     values[item.samples()[0]][value] = Arrays.copyOfRange(said[value], from, to);
                 }
                 from = to;

@@ -82,6 +82,11 @@ public final class Models {
         }
         Model opened = open(name, model, recipe, storage);
         requireRoom(recipe, opened.spec().shape().maxPositions());
+        if (opened.spec().shape().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
+            throw RunException.input(
+                    "Invalid objective: it reads hidden states, and models.%s is an encoder (use a decoder, or the objective bradley-terry)",
+                    name);
+        }
         return RewardModels.withAttributes(opened, trains(name, recipe).toList());
     }
 

@@ -46,6 +46,15 @@ public record BradleyTerry(
         this(1);
     }
 
+    /** Validates the key {@code objective} of a loss that extends a reward model's. */
+    static void require(Objective objective) {
+        Check.that(
+                objective.comparesPairs() && objective.values() == 1,
+                "objective",
+                "one for another kind of model",
+                "must be a reward modeling loss with one head, such as bradley-terry");
+    }
+
     @Override
     public int values() {
         return heads;
@@ -60,8 +69,8 @@ public record BradleyTerry(
     public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
         TokenArrays chosen = sequences.get(0);
         TokenArrays rejected = sequences.get(1);
-        Derivatives ofChosen = zeros(chosen.length());
-        Derivatives ofRejected = zeros(rejected.length());
+        Derivatives ofChosen = zeros(chosen);
+        Derivatives ofRejected = zeros(rejected);
         double loss = 0;
         for (int head = 0; head < heads; head++) {
             double margin = end(chosen, head) - end(rejected, head) - item.margin();
@@ -85,7 +94,7 @@ public record BradleyTerry(
     }
 
     /** Only the value of the whole text counts. */
-    private static double end(TokenArrays sequence, int head) {
+    static double end(TokenArrays sequence, int head) {
         return sequence.values()[head][sequence.length()];
     }
 
@@ -96,7 +105,8 @@ public record BradleyTerry(
                 .orElse(0);
     }
 
-    private Derivatives zeros(int tokens) {
+    Derivatives zeros(TokenArrays sequence) {
+        int tokens = sequence.length();
         return new Derivatives(new float[tokens], new float[tokens], new float[heads][tokens + 1]);
     }
 }

@@ -1,6 +1,7 @@
 package org.waggle.executor.objective;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.spi.Objective;
 
 /** An objective that adds a term to another, and needs of the model and the batch whatever that one needs. */
@@ -56,5 +57,15 @@ interface ObjectiveWrapper extends Objective {
     @Override
     default boolean comparesTypical() {
         return objective().comparesTypical();
+    }
+
+    @Override
+    default boolean readsHiddenStates() {
+        return objective().readsHiddenStates();
+    }
+
+    @Override
+    default Optional<InnerStep> innerStep() {
+        return objective().innerStep();
     }
 }

@@ -51,12 +51,14 @@ import org.waggle.executor.objective.BradleyTerry;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
+import org.waggle.executor.objective.Contrastive;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
 import org.waggle.executor.objective.EntropySft;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
+import org.waggle.executor.objective.MetaRm;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
@@ -240,6 +242,8 @@ final class ExampleComponents {
             new EntropySft(0.2, 1),
             new BradleyTerry(),
             new BradleyTerry(3),
+            new Contrastive(new BradleyTerry(), 0.5, 0.5, 0.05),
+            new MetaRm(new BradleyTerry(), 0.1),
             new BinaryCrossEntropy(),
             new SquaredError(List.of("helpfulness", "correctness", "verbosity"), 4),
             new ActorCritic(

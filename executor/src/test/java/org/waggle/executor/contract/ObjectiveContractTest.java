@@ -148,7 +148,8 @@ class ObjectiveContractTest {
                         .isCloseTo(difference(objective, sequences, tokens.entropy(), i), within(2e-7));
             }
             float[][] slopes = loss.derivatives().get(s).values();
-            assertThat(slopes).hasNumberOfRows(objective.values());
+            assertThat(slopes)
+                    .hasNumberOfRows(objective.readsHiddenStates() ? tokens.values().length : objective.values());
             for (int i = 0; i < tokens.values().length * (TOKENS + 1); i++) {
                 int value = i / (TOKENS + 1);
                 int place = i % (TOKENS + 1);

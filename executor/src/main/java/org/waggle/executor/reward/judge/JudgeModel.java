@@ -1,11 +1,14 @@
 package org.waggle.executor.reward.judge;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.inference.SharedModels;
@@ -94,6 +97,26 @@ public record JudgeModel(
         if (answer == Answer.WORDS && !spec.shape().hasLmHead()) {
             throw RunException.input(
                     "Cannot use %s as an LLM judge: it is a classifier with no LM head (set type: model)", source);
+        }
+    }
+
+    /**
+     * Validates the lengths of a model's inputs.
+     *
+     * @param name the model's role and source, for the message
+     * @throws RunException if one exceeds its context length
+     */
+    public static void requireFits(List<TrainingSequence> sequences, String name, ModelShape shape) {
+        for (TrainingSequence sequence : sequences) {
+            if (sequence.totalLength() > shape.maxPositions()) {
+                throw RunException.input(
+                        "Cannot score %d tokens: %s has a context length of %d tokens (%slower"
+                                + " max-tokens of the task or the sampler, or use a model with a longer context)",
+                        sequence.totalLength(),
+                        name,
+                        shape.maxPositions(),
+                        shape.isEncoder() ? "set truncate: true, " : "");
+            }
         }
     }
 

@@ -266,7 +266,15 @@ public record ModelReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        List<String> texts = group.completions().stream().map(Completion::text).toList();
-        return opened().use(open -> new RewardScorer(this, open).score(asked(group.problem()), texts));
+        return opened().use(open -> new RewardScorer(this, open).score(asked(group.problem()), texts(group)));
+    }
+
+    /** Returns each completion's score and hidden state; the model must be a decoder, without a separator. */
+    List<RewardScorer.Embedded> embed(Group group) {
+        return opened().use(open -> new RewardScorer(this, open).embed(asked(group.problem()), texts(group)));
+    }
+
+    private static List<String> texts(Group group) {
+        return group.completions().stream().map(Completion::text).toList();
     }
 }

@@ -40,8 +40,10 @@ public record PrefixScores(ModelReward reward) implements Serializable {
      */
     public float[][] of(List<TrainingSequence> sequences) {
         return model().use(open -> {
-            sequences.forEach(
-                    sequence -> requireFits(sequence, open.spec().shape().maxPositions()));
+            JudgeModel.requireFits(
+                    sequences,
+                    "the initial critic " + reward.model(),
+                    open.spec().shape());
             ScoreHead head = ScoreHead.of(reward, open.spec());
             float[][][] logits = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(open.policy(), sequences);
             return Stream.of(logits).map(sequence -> scores(head, sequence)).toArray(float[][]::new);
@@ -50,15 +52,6 @@ public record PrefixScores(ModelReward reward) implements Serializable {
 
     private JudgeModel model() {
         return reward.asked().orElseThrow();
-    }
-
-    private void requireFits(TrainingSequence sequence, int positions) {
-        if (sequence.totalLength() > positions) {
-            throw RunException.input(
-                    "Cannot score %d tokens: the initial critic %s has a context length of %d tokens (lower max-tokens"
-                            + " of the task or the sampler)",
-                    sequence.totalLength(), reward.model(), positions);
-        }
     }
 
     /** Combines [labels][tokens + 1] into [tokens + 1]. */

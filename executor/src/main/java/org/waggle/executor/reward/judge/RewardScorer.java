@@ -10,7 +10,6 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.gradient.Replies;
 import org.waggle.executor.gradient.SequenceValues;
@@ -47,10 +46,7 @@ final class RewardScorer {
 
     /** Takes texts and not tokens, as the policy may have another tokenizer. */
     Scores score(Problem problem, List<String> completions) {
-        Replies replies = new Replies(prompts);
-        List<TrainingSequence> sequences =
-                completions.stream().map(text -> replies.reply(problem, text)).toList();
-        sequences.forEach(this::requireFits);
+        List<TrainingSequence> sequences = sequences(problem, completions);
         float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(model.policy(), sequences);
         double[] scores = new double[values.length];
         double[][] stepScores = new double[values.length][0];
@@ -71,17 +67,30 @@ final class RewardScorer {
         return !reward.separator().isEmpty();
     }
 
-    private void requireFits(TrainingSequence sequence) {
-        int positions = model.spec().shape().maxPositions();
-        if (sequence.totalLength() > positions) {
-            throw RunException.input(
-                    "Cannot score %d tokens: reward model %s has a context length of %d tokens (%slower"
-                            + " max-tokens of the task or the sampler, or use a model with a longer context)",
-                    sequence.totalLength(),
-                    reward.model(),
-                    positions,
-                    prompts.isEncoder() ? "set truncate: true, " : "");
-        }
+    /** A completion's score as log-odds, and the final hidden state that it was read from, [hidden]. */
+    record Embedded(double score, double[] hidden) {}
+
+    /** As {@link #score}, for a decoder that scores whole completions. */
+    List<Embedded> embed(Problem problem, List<String> completions) {
+        List<TrainingSequence> sequences = sequences(problem, completions);
+        float[][][] values =
+                new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).withHiddenStates(model.policy(), sequences);
+        int labels = model.spec().shape().values();
+        return IntStream.range(0, values.length)
+                .mapToObj(i -> logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)))
+                        .get(0))
+                .map(row -> new Embedded(
+                        head.logOdds(Arrays.copyOf(row, labels)), Arrays.copyOfRange(row, labels, row.length)))
+                .toList();
+    }
+
+    private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
+        Replies replies = new Replies(prompts);
+        List<TrainingSequence> sequences =
+                completions.stream().map(text -> replies.reply(problem, text)).toList();
+        JudgeModel.requireFits(
+                sequences, "reward model " + reward.model(), model.spec().shape());
+        return sequences;
     }
 
     /** Returns the number of tokens up to each scored position, [steps]. */

@@ -64,12 +64,6 @@ public record ValueReward(
                         replies.reply(group.problem(), each.text()),
                         each.stop() == StopReason.LENGTH ? ending : new int[0]))
                 .toList();
-        int longest = texts.stream().mapToInt(text -> text.length).max().orElseThrow();
-        if (longest > open.spec().shape().maxPositions()) {
-            throw RunException.input(
-                    "Cannot score %d tokens: value model %s has a context length of %d (lower max-tokens)",
-                    longest, model, open.spec().shape().maxPositions());
-        }
         int[] shared = Arrays.copyOf(
                 texts.get(0),
                 Math.max(
@@ -78,10 +72,10 @@ public record ValueReward(
                                 .mapToInt(text -> sharedLength(texts.get(0), text))
                                 .min()
                                 .orElseThrow()));
-        float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS)
-                .of(
-                        open.policy(),
-                        texts.stream().map(text -> after(shared, text)).toList());
+        List<TrainingSequence> sequences =
+                texts.stream().map(text -> after(shared, text)).toList();
+        JudgeModel.requireFits(sequences, "value model " + model, open.spec().shape());
+        float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(open.policy(), sequences);
         return Scores.of(Stream.of(values)
                 .mapToDouble(each -> Logistic.sigmoid(each[0][each[0].length - 1]))
                 .toArray());
