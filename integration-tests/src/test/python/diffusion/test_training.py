@@ -2,6 +2,7 @@
 
 import io
 import json
+import shutil
 import sys
 from pathlib import Path
 
@@ -30,6 +31,7 @@ def train(waggle, folder: Path, model: Row, task: Row, phase: Row) -> Path:
         "models": {"policy": model},
         "task": task,
         "engine": engine,
+        "checkpoints": {"every": 1, "keep-last": 2},
         "phases": [{**phase, "optimizer": OPTIMIZER}],
     }
     (folder / "recipe.yaml").write_text(json.dumps(recipe))
@@ -138,3 +140,31 @@ def test_python_reward_receives_the_images_of_the_outputs_table(pipelines, waggl
 
     outputs, samples = [parquet.read_table(run / table).sort_by("sample").to_pylist() for table in ("outputs", "rollouts")]
     assert [Image.open(io.BytesIO(row["content"])).getpixel((1, 2))[0] for row in outputs] == [row["reward"] for row in samples]
+
+
+def test_a_pipeline_whose_scheduler_is_replaced_resumes_to_the_same_bits(pipelines, waggle, tmp_path):
+    base = shutil.copytree(pipelines("sd1"), tmp_path / "base")
+    for file in (base / "model_index.json", base / "scheduler/scheduler_config.json"):
+        file.write_text(file.read_text().replace("DDIMScheduler", "PNDMScheduler"))
+    run = train(waggle, tmp_path, {"path": str(base)}, {"type": "prompts", "prompts": [PROMPT], "held-out": 0}, flow_grpo(2))
+    weights = run / "checkpoints/step-000002/policy/unet/diffusion_pytorch_model.safetensors"
+    expected = weights.read_bytes()
+    shutil.rmtree(run / "checkpoints/step-000002")
+
+    assert "resuming after step 1" in waggle("train", "--resume", run, *SPARK)
+    assert weights.read_bytes() == expected
+
+
+def test_a_reward_receives_the_metadata_of_an_image_folder(pipelines, waggle, tmp_path):
+    (folder := tmp_path / "images").mkdir()
+    Image.new("RGB", (8, 8)).save(folder / "a.png")
+    (folder / "metadata.jsonl").write_text(json.dumps({"file_name": "a.png", "text": PROMPT, "weight": 2, "answer": "0.5"}))
+    (tmp_path / "w.py").write_text(
+        "def w(images, weight, answer, **_):\n    return [int(weight[0]) + float(answer[0])] * len(images)\n"
+    )
+    rewards = {"w": {"type": "trl", "file": str(tmp_path / "w.py"), "function": "w", "executable": sys.executable}}
+    task = {"type": "image-folder", "path": str(folder), "held-out": 0}
+
+    run = train(waggle, tmp_path, {"path": str(pipelines("ddpm"))}, task, {**flow_grpo(1), "rewards": rewards})
+
+    assert json.loads((run / "metrics.jsonl").read_text())["reward/w"] == 2.5

@@ -168,7 +168,7 @@ final class GenerateCommand implements Callable<Integer> {
         if (sampling.areSet()
                 && Components.find(runner.sampler(), SamplingSettings.class).isEmpty()) {
             throw RunException.input(
-                    "Invalid --sampler: it takes no sampling options (set its keys, such as '{type: sde, steps: 10}')");
+                    "Invalid --sampler: it takes no sampling options, such as --max-tokens (set its own keys, as in '{type: svdd, steps: 10}')");
         }
         OutputFiles files = outputs.files(shape, runner);
         saved.model().hints().forEach(ModelOptions::printHint);

@@ -69,10 +69,12 @@ public final class Models {
                 .orElse(models);
     }
 
-    /** The latest checkpoint may be that of another model, which an earlier phase trained. */
+    /** The latest checkpoint may be that of another model, which an earlier phase trained. A pipeline keeps its own. */
     private static Model withSavedTokenizer(Model model, Storage storage, Path checkpoint) {
         Path saved = new Path(checkpoint, model.spec().name());
-        return storage.exists(saved) ? model.withTokenizer(new ModelFolder(storage, saved).files()) : model;
+        return model.spec().media().isEmpty() && storage.exists(saved)
+                ? model.withTokenizer(new ModelFolder(storage, saved).files())
+                : model;
     }
 
     private static Model open(String name, Recipe recipe, Storage storage) {

@@ -82,10 +82,16 @@ public final class ImageFiles {
     private static Image of(BufferedImage image) {
         int height = image.getHeight();
         int width = image.getWidth();
+        int bits = image.getColorModel().getComponentSize(0);
+        // Such samples have no agreed value for white.
+        if (bits > Short.SIZE) {
+            throw RunException.input(
+                    "Invalid image: %d bits per sample (must be integers of at most 16; convert it)", bits);
+        }
         // getRGB would treat gray levels as linear light, and brighten them.
         if (image.getColorModel().getColorSpace().getType() == ColorSpace.TYPE_GRAY) {
             float[] gray = image.getRaster().getSamples(0, 0, width, height, 0, (float[]) null);
-            float white = (1 << image.getColorModel().getComponentSize(0)) - 1f;
+            float white = (1 << bits) - 1f;
             for (int i = 0; i < gray.length; i++) {
                 gray[i] /= white;
             }

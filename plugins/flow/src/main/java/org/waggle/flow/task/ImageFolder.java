@@ -1,6 +1,8 @@
 package org.waggle.flow.task;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
@@ -8,6 +10,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.Epochs;
+import org.waggle.executor.task.RowTask;
 
 /**
  * Image files, as Hugging Face's {@code imagefolder} lays them out. They are read where they are, and must not change.
@@ -42,7 +45,10 @@ public record ImageFolder(
         long training = size(Split.TRAIN);
         long place = split == Split.TRAIN ? new Epochs(training, seed.at("dataset")).place(index) : training + index;
         ImageListing.Entry entry = entries().get((int) place);
-        return ImageTask.problem(entry.name(), entry.prompt(), entry.uri());
+        Map<String, String> columns = new TreeMap<>(entry.columns());
+        columns.put(RowTask.COMPLETION, entry.uri());
+        String answer = columns.remove(RowTask.ANSWER);
+        return new Problem(entry.name(), entry.prompt(), answer == null ? "" : answer, columns);
     }
 
     private List<ImageListing.Entry> entries() {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
@@ -23,6 +24,7 @@ import org.waggle.executor.model.ModelHost;
 final class ImageListing {
     private static final String METADATA = "metadata.jsonl";
     private static final Pattern IMAGE = Pattern.compile("(?i)[^.].*\\.(png|jpe?g|gif|bmp|tiff?|webp|avif|heic)");
+    private static final Pattern UNSUPPORTED = Pattern.compile("(?i).*\\.(webp|avif|heic)");
     private static final Map<List<String>, ImageListing> LISTED = new ConcurrentHashMap<>();
 
     private final Storage storage;
@@ -30,8 +32,21 @@ final class ImageListing {
     private final List<OptionalLong> modified;
     private final List<Entry> entries = new ArrayList<>();
 
-    /** An image, named by its path within the folder. */
-    record Entry(String name, String prompt, String uri) {}
+    /**
+     * An image, named by its path within the folder.
+     *
+     * @param columns the other values of its metadata, as text
+     */
+    record Entry(String name, String prompt, String uri, Map<String, String> columns) {
+        Entry {
+            // Refused here, since the step that reads the file may come hours later.
+            if (UNSUPPORTED.matcher(name).matches()) {
+                throw RunException.input(
+                        "Invalid image: %s (must be PNG, JPEG, GIF, BMP or TIFF; convert it)",
+                        Storage.shown(new Path(uri)));
+            }
+        }
+    }
 
     private ImageListing(Storage storage, String folder, String promptKey) {
         this.storage = storage;
@@ -79,7 +94,7 @@ final class ImageListing {
             } else if (IMAGE.matcher(name).matches()) {
                 String label =
                         directory.isEmpty() ? "" : status.getPath().getParent().getName();
-                entries.add(new Entry(directory + name, label, status.getPath().toString()));
+                entries.add(new Entry(directory + name, label, status.getPath().toString(), Map.of()));
             }
         }
     }
@@ -101,9 +116,24 @@ final class ImageListing {
                             Storage.shown(file), i + 1, promptKey);
                 }
                 String name = row.get("file_name").textValue();
-                entries.add(new Entry(name, row.get(promptKey).asText(), new Path(root, "./" + name).toString()));
+                entries.add(new Entry(
+                        name,
+                        row.get(promptKey).asText(),
+                        new Path(root, "./" + name).toString(),
+                        columns(row, promptKey)));
             }
         }
+    }
+
+    private static Map<String, String> columns(JsonNode row, String promptKey) {
+        return row.properties().stream()
+                .filter(field ->
+                        !field.getKey().equals(promptKey) && !field.getValue().isNull())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        field -> field.getValue().isTextual()
+                                ? field.getValue().textValue()
+                                : field.getValue().toString()));
     }
 
     private static JsonNode parsed(String line) {

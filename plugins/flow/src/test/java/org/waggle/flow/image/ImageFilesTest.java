@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.awt.color.ColorSpace;
+import java.awt.image.DataBuffer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import javax.imageio.ImageIO;
+import javax.imageio.ImageTypeSpecifier;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Seed;
@@ -71,5 +77,15 @@ class ImageFilesTest {
         ByteBuffer.wrap(file).putInt(16, 30_000).putInt(20, 30_000);
 
         assertThatThrownBy(() -> ImageFiles.decode(file)).hasMessageContaining("30000 × 30000 pixels");
+    }
+
+    @Test
+    void aTiffOfFloatsIsRefused() throws IOException {
+        ImageTypeSpecifier floats = ImageTypeSpecifier.createInterleaved(
+                ColorSpace.getInstance(ColorSpace.CS_GRAY), new int[] {0}, DataBuffer.TYPE_FLOAT, false, false);
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        ImageIO.write(floats.createBufferedImage(4, 4), "tiff", file);
+
+        assertThatThrownBy(() -> ImageFiles.decode(file.toByteArray())).hasMessageContaining("32 bits per sample");
     }
 }
