@@ -90,6 +90,17 @@ class SearchIT {
     }
 
     @Test
+    void greedyBestOfNIsRefusedBeforeSampling() {
+        String greedy = "{type: best-of-n, settings: {temperature: 0}}";
+
+        assertThat(List.of(
+                        Waggle.spark(SharedSpark.MASTER, "check", runs.recipe(), "--set=phases.rl.sampler=" + greedy),
+                        Waggle.run(
+                                "generate", VllmRuns.MODEL.toString(), "a", "--sampler", greedy, "--reward", LETTER)))
+                .allSatisfy(outcome -> assertThat(outcome.err()).contains("sampler: temperature 0 (must be > 0"));
+    }
+
+    @Test
     void evaluateReportsTheCostOfASearch() {
         String task = "{type: addition, max-operand: 9, held-out: 8}";
         Waggle.Outcome outcome = Waggle.run(

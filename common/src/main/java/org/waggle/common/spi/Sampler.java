@@ -143,4 +143,12 @@ public interface Sampler extends Component {
     default boolean isGuided() {
         return false;
     }
+
+    /**
+     * Returns what is wrong with its settings for a media type that it {@link #supports}, as {@code key value (rule)};
+     * empty if nothing is.
+     */
+    default String objection(String mediaType) {
+        return "";
+    }
 }

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelReader;
 import org.waggle.executor.model.Models;
@@ -62,9 +63,23 @@ public record MediaCheck(Recipe recipe, String mediaType) {
         fits.put("exchange", isText() || recipe.exchange() instanceof ExchangeRecipe.None);
         fits.put("rollouts", isText() || recipe.rollouts() instanceof RolloutsRecipe.Local);
         recipe.phases().forEach(phase -> add(phase, "phases." + phase.name(), fits));
-        return fits.entrySet().stream()
-                .filter(entry -> !entry.getValue())
-                .map(entry -> new Objection(entry.getKey(), unsupported(entry.getKey(), mediaType)));
+        return Stream.concat(
+                fits.entrySet().stream()
+                        .filter(entry -> !entry.getValue())
+                        .map(entry -> new Objection(entry.getKey(), unsupported(entry.getKey(), mediaType))),
+                samplerObjections());
+    }
+
+    private Stream<Objection> samplerObjections() {
+        Map<String, Object> owners = new LinkedHashMap<>();
+        recipe.phases().forEach(phase -> owners.put("phases.%s.sampler".formatted(phase.name()), phase));
+        recipe.evaluators()
+                .forEach((name, evaluator) -> owners.put("evaluators.%s.sampler".formatted(name), evaluator));
+        return owners.entrySet().stream()
+                .flatMap(owner -> Components.find(owner.getValue(), Sampler.class).stream()
+                        .map(sampler -> sampler.objection(mediaType))
+                        .filter(text -> !text.isEmpty())
+                        .map(text -> new Objection(owner.getKey(), "Invalid %s: %s".formatted(owner.getKey(), text))));
     }
 
     /** Returns the message for a key or an option whose value does not work with a model's outputs. */

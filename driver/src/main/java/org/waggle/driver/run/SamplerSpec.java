@@ -48,6 +48,10 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
         Sampler read =
                 yaml(around.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));
         requireSupport(samplerName, read, model);
+        String objection = read.objection(model.mediaType());
+        if (!objection.isEmpty()) {
+            throw RunException.input("Invalid %s: %s", samplerName, objection);
+        }
         model.media().ifPresent(media -> media.validate(read.settings()));
         if (reward.isEmpty() && read.usesRewards()) {
             throw RunException.input("Missing value: %s (the sampler needs one)", rewardName);

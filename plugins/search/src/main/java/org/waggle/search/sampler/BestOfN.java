@@ -1,6 +1,7 @@
 package org.waggle.search.sampler;
 
 import java.util.List;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -24,10 +25,6 @@ public record BestOfN(
 
     @Override
     public int choose(Rollout rollout, int request, List<Completion> candidates) {
-        // A diffusion model's candidates differ by their initial noise at any temperature.
-        if (candidates.get(0).output().isEmpty()) {
-            GuidedSampler.requireVariety(settings, n);
-        }
         return Softmax.argmax(rollout.score(request, candidates));
     }
 
@@ -44,5 +41,13 @@ public record BestOfN(
     @Override
     public boolean supports(String mediaType) {
         return true;
+    }
+
+    /** A diffusion model's candidates differ by their initial noise at any temperature. */
+    @Override
+    public String objection(String mediaType) {
+        return mediaType.equals(Attachment.TEXT) && n > 1 && settings.temperature() == 0
+                ? "temperature 0 (must be > 0, or all candidates are the same)"
+                : "";
     }
 }

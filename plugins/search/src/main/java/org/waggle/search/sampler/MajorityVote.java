@@ -39,6 +39,8 @@ public record MajorityVote(
         AnswerPattern pattern = new AnswerPattern(answer);
         List<Optional<String>> answers =
                 candidates.stream().map(each -> pattern.last(each.text())).toList();
+        rollout.spent(request, "candidates_without_answer", (double)
+                answers.stream().filter(Optional::isEmpty).count());
         Map<String, Long> votes = answers.stream()
                 .flatMap(Optional::stream)
                 .collect(Collectors.groupingBy(text -> text, Collectors.counting()));
