@@ -21,7 +21,10 @@ public final class Hints {
             new AllCutOff(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
-            new RewardZero(5));
+            new RewardZero(5),
+            StaysZero.CRITIQUES,
+            StaysZero.UNLABELLED_PAIRS,
+            StaysZero.ORACLE_QUERIES);
 
     private final Map<String, Recent> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();

@@ -35,6 +35,16 @@ class HintsTest {
     }
 
     @Test
+    void aMethodWithoutEffectIsReported() {
+        assertThat(next(1, Map.of("oracle/queries", 0.0, "critiques/kept", 0.0)))
+                .singleElement()
+                .asString()
+                .startsWith("critiques/kept is 0");
+        assertThat(next(2, Map.of("oracle/queries", 0.0, "critiques/kept", 1.0)))
+                .containsExactly("oracle/queries is 0: pr-lsvi learns nothing; lower its threshold or ridge");
+    }
+
+    @Test
     void aHintIsGivenWhenItBeginsAndNotAtEveryStep() {
         assertThat(next(1, Map.of("frac_reward_zero_std", 1.0))).containsExactly(EQUAL);
         assertThat(next(2, Map.of("frac_reward_zero_std", 1.0))).isEmpty();

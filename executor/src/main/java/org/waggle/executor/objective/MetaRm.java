@@ -51,12 +51,15 @@ public record MetaRm(
 
     @Override
     public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
-        return item.label() == UNLABELLED
+        boolean isUnlabelled = item.label() == UNLABELLED;
+        ItemLoss loss = isUnlabelled
                 ? new ItemLoss(
                         0,
                         derivatives(sequences, 0),
                         new WeightedSums().add("rewards/unlabelled_margins", Math.abs(margin(sequences)), 1))
                 : objective.loss(item, sequences, totals);
+        loss.sums().add("unlabelled_ratio", isUnlabelled ? 1 : 0, 1);
+        return loss;
     }
 
     private static double margin(List<TokenArrays> pair) {

@@ -12,8 +12,7 @@ keys:
     invalid: drop
     sql: |-
       WITH sampled AS (SELECT * FROM rollouts WHERE extra['label'] IS NULL),
-      newest AS (
-        SELECT * FROM sampled WHERE phase = (SELECT max_by(phase, step) FROM sampled) AND stop_reason <> 'length')
+      newest AS (SELECT * FROM sampled WHERE phase = (SELECT max_by(phase, step) FROM sampled))
       SELECT prompt, chat, chosen, rejected, 1.0D AS chosen_probability
       FROM rollout_pairs
       WHERE labelled

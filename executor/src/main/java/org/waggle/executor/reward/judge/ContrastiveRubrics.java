@@ -103,16 +103,12 @@ public record ContrastiveRubrics(
         for (int i = 0; i < attempts; i++) {
             Attempt attempt = attempt(generator, group, context.seed().at(i));
             if (!attempt.critiques().isEmpty()) {
-                return Critique.ofGroup(
-                        group,
-                        1,
-                        generator.redacted(attempt.rubric()),
-                        Critique.column(attempt.critiques(), generator));
+                return Critique.ofGroup(group, 1, generator.redacted(attempt.rubric()), attempt.critiques(), generator);
             }
             failures.add(attempt.failure());
         }
         return failures.contains("")
-                ? Critique.ofGroup(group, 0, "", Map.of())
+                ? Critique.ofGroup(group, 0, "", List.of(), generator)
                 : Tally.failed(group.size(), generator.redacted(failures.get(0)));
     }
 

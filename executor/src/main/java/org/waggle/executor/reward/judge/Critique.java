@@ -41,12 +41,23 @@ record Critique(String prompt, String completion, boolean correct, boolean hinte
         return Map.of(COLUMN, json.toString());
     }
 
-    /** Returns one score for all of a group's completions; the first of them stores the columns. */
-    static Scores ofGroup(Group group, double score, String words, Map<String, String> columns) {
+    /**
+     * Returns one score for all of a group's completions; the first of them stores the critiques, and counts the kept
+     * ones.
+     */
+    static Scores ofGroup(Group group, double score, String words, List<Critique> critiques, TextGenerator generator) {
         double[] values = new double[group.size()];
         Arrays.fill(values, score);
         List<Remark> remarks = new ArrayList<>(Collections.nCopies(group.size(), new Remark(words, "")));
-        remarks.set(0, new Remark(words, "", true, columns, Map.of()));
+        double kept = (double) critiques.stream().filter(Critique::kept).count();
+        remarks.set(
+                0,
+                new Remark(
+                        words,
+                        "",
+                        true,
+                        critiques.isEmpty() ? Map.of() : column(critiques, generator),
+                        Map.of("critiques/kept", List.of(kept))));
         return new Scores(values, new double[group.size()][0], remarks);
     }
 }

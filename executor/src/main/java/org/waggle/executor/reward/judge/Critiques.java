@@ -99,7 +99,7 @@ public record Critiques(
             return Tally.failed(
                     group.size(), generator.redacted(questions.get(0).line().objection(replies.get(0))));
         }
-        return Critique.ofGroup(group, accuracy, "", Critique.column(critiques, generator));
+        return Critique.ofGroup(group, accuracy, "", critiques, generator);
     }
 
     /** Returns the question of each sample. */
