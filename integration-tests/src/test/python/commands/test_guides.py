@@ -37,3 +37,4 @@ def test_searching_a_gymnasium_environment(tmp_path):
 
     last = from_jsonl((tmp_path / "run/metrics.jsonl").read_text())[-1]
     assert last["eval/search/best-return"] > 100  # Random actions balance the pole for about 22 steps.
+    assert "search/best-return" in (tmp_path / "run/report.html").read_text(encoding="utf-8")

@@ -66,7 +66,8 @@ record MethodList(
         SortedMap<String, Class<?>> byType = new TreeMap<>();
         components.forEach(
                 (type, named) -> Optional.ofNullable(named.get(name)).ifPresent(found -> byType.put(type, found)));
-        String types = byType.isEmpty() ? "" : byType.keySet().stream().collect(joining(", ", "(", ") "));
+        String types =
+                byType.isEmpty() ? "(command) " : byType.keySet().stream().collect(joining(", ", "(", ") "));
         String summary = byType.isEmpty() || name.equals(paper.mainName())
                 ? paper.summary()
                 : firstSentence(byType.values()

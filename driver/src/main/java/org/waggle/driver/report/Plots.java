@@ -61,13 +61,21 @@ final class Plots {
                 .filter(name -> name.endsWith("/mean-score") && run.isGraded(Accuracy.evaluatorOf(name)))
                 .map(name -> values(
                         "Held-out reward (%s)".formatted(Accuracy.evaluatorOf(name)), "mean (bars: ± 1 s.e.)", name));
-        return figures(Stream.of(
+        String known = figures(Stream.of(
                         graded,
                         Stream.of(
                                 new Plot("Held-out accuracy", "pass@1 (bars: ± 1 s.e.)", Range.SHARE, 1, accuracies())),
                         drift(Drift.PERPLEXITY, "Perplexity", "under the initial model"),
                         drift(Drift.KL, "KL from the initial model", "nats per completion"))
                 .flatMap(plots -> plots));
+        return known.isEmpty() ? figures(otherEvaluations()) : known;
+    }
+
+    /** Plots each metric of evaluations that have neither an accuracy nor a reward, such as a job's. */
+    private Stream<Plot> otherEvaluations() {
+        return run.metrics("eval/").stream()
+                .filter(name -> !name.endsWith("_se"))
+                .map(name -> values(name.substring("eval/".length()), "value", name));
     }
 
     private Stream<Plot> drift(String metric, String title, String unit) {

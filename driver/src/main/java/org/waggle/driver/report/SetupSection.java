@@ -19,6 +19,7 @@ record SetupSection(SortedMap<String, String> keys) {
     String html(String checkpoint) {
         List<String> models = components("models\\.[^.]+").toList();
         return "<dl class=\"setup\">\n"
+                + row("Job", Stream.of(job()))
                 + row("Model", models.stream().map(path -> (models.size() > 1 ? name(path) + ": " : "") + model(path)))
                 + row(
                         "Data",
@@ -29,6 +30,11 @@ record SetupSection(SortedMap<String, String> keys) {
                 + row("Rewards", components(SCOPE + "rewards\\.[^.]+").map(this::reward))
                 + row("Checkpoint", Stream.of(checkpoint))
                 + "</dl>\n";
+    }
+
+    /** Returns the type of the recipe's job; empty if it trains models. */
+    String job() {
+        return type("job");
     }
 
     private static String row(String name, Stream<String> values) {

@@ -26,6 +26,11 @@ public record RunFolders(Storage storage) {
     /** The folder of a run's samples; refuses a run that has none. */
     public String rollouts(String run) {
         Path folder = open(run).rollouts();
+        if (storage.exists(open(run).evaluations())) {
+            throw RunException.input(
+                    "Cannot read %s: a job has no rollouts (read the Parquet files in %s)",
+                    folder, Storage.shown(open(run).evaluations()));
+        }
         if (!storage.exists(folder)) {
             throw RunException.input(
                     "Cannot read %s: there is no such folder (the run has not sampled anything yet)", folder);
