@@ -121,6 +121,8 @@
         <plugins>
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
             <executions>
+              <!-- With -Dit.test, it would run the benchmark a second time. -->
+              <execution><id>default</id><phase>none</phase></execution>
               <execution>
                 <id>bench</id>
                 <goals><goal>integration-test</goal><goal>verify</goal></goals>
