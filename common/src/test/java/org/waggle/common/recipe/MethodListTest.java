@@ -26,7 +26,7 @@ class MethodListTest {
                         "c  Trains. [P]",
                         "Search at inference time:",
                         "b  Trains. [P]",
-                        "s  Samples. [T, arXiv:1.2]",
+                        "s  (command) Samples. [T, arXiv:1.2]",
                         "Other methods:",
                         "a  Trains. [P]");
     }
