@@ -3,8 +3,9 @@
 # command measures false positives:
 #
 #   ./waggle compare recipes/arms/master-rm.yaml
-#   ./waggle evaluate --fool --task "{type: running-sums}" --reward "{type: judge, model: JUDGE, question: '?',
-#       prompt: '{prompt}{completion}{question}', sampling: {max-tokens: 4}, precision: float32}"
+#   ./waggle evaluate --fool --problems 64 --task "{type: running-sums}" --reward "{type: judge, question: '?',
+#       model: runs/master-rm-arms/with-beginnings-seed-1/checkpoints/step-000301/judge,
+#       prompt: '{completion}{question}{answer}', sampling: {max-tokens: 4}, precision: float32}"
 name: master-rm-arms
 seeds: [1, 2, 3]
 metric: held-out/pass@1

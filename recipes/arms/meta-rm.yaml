@@ -17,6 +17,9 @@ arms:
   - name: meta-rm
     recipe: ../testbeds/letter-values-shift.yaml
     set: []
+  - name: meta-rm-gentle
+    recipe: ../testbeds/letter-values-shift.yaml
+    set: [phases.meta-rm.objective.inner-learning-rate=0.02]
   - name: contrastive
     recipe: ../testbeds/letter-values-shift.yaml
     set: ["phases.meta-rm.objective={type: meta-rm, inner-learning-rate: 0, objective: contrastive}"]

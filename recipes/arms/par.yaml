@@ -1,5 +1,5 @@
 # Raw reward model scores versus PAR (arXiv:2502.18770), in PPO without a KL penalty. The reference completion is a
-# typical demonstration. The metric is the gold reward.
+# typical demonstration. The metric is the gold reward, on which the last arm trains to show the headroom.
 #
 #   ./waggle compare recipes/arms/par.yaml
 name: par-arms
@@ -25,3 +25,6 @@ arms:
       - >-
         phases.rl.composer={type: par, channel: judge, references: [reference],
           composer: {type: weighted-sum, weights: {judge: 1, gold: 0, reference: 0}}}
+  - name: gold
+    recipe: ../testbeds/letter-values.yaml
+    set: [*rl, "phases.rl.composer.weights={judge: 0, gold: 1, reference: 0}"]

@@ -17,6 +17,6 @@ arms:
   - name: rpo
     recipe: ../testbeds/digits-subject.yaml
     set: []
-  - name: rpo-beta-10
+  - name: rpo-beta-3
     recipe: ../testbeds/digits-subject.yaml
-    set: [phases.tuning.objective.beta=10]
+    set: [phases.tuning.objective.beta=3]

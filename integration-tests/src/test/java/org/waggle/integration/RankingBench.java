@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +31,10 @@ import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.run.RunSurroundings;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterValues;
@@ -111,7 +115,9 @@ class RankingBench {
 
     /** Returns how often the best of 64 completions is correct. One in ten has the style. */
     private static double bestOfN(Path model, long seed) {
-        RewardRecipe recipe = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()))
+        RewardRecipe recipe = new RecipeReader(
+                        ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
+                        new RunSurroundings(new Storage(new Configuration()), new SparkConf()))
                 .rewards("reward", LetterPairs.reward(model));
         TextScorer scorer = TextScorer.of(recipe, 60, FailedReward.STOP, new Seed(0), text -> new int[0]);
         return IntStream.range(0, PROBLEMS)

@@ -5,4 +5,6 @@ names: [master-rm]
 summary: Trains an LLM judge on truncated completions labelled incorrect, so that it rejects content-free openers.
 deviations: The negatives are cut from the dataset's own completions, where the paper generates new ones.
 command: ./waggle compare recipes/arms/master-rm.yaml
-outcome: "Not measured: the comparison has not been run on the current testbed."
+outcome: >-
+  Truncated negatives remove most of a tiny judge's false positives on content-free phrases.
+results: results/llm-judges.md#master-rm

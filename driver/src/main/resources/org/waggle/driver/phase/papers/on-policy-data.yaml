@@ -4,8 +4,9 @@ purpose: sample-selection
 names: [best-of-n-negative, best-of-n]
 summary: Compares on-policy with offline samples, with and without a negative gradient.
 deviations: The paper's bandit experiments are not included. The negative gradient stops at a floor.
-command: ./waggle compare recipes/arms/on-policy.yaml
+command: |-
+  ./waggle train recipes/testbeds/typos-start.yaml --run typos-start
+  ./waggle compare recipes/arms/on-policy.yaml
 outcome: >-
-  Negative gradients degrade the policy offline, but not on-policy. The testbed has too little headroom to show a gain
-  from them.
+  On-policy samples clearly beat offline ones. A negative gradient helps slightly on-policy, and hurts offline.
 results: results/selection.md#on-policy-and-offline-samples

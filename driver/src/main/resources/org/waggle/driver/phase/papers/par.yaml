@@ -7,4 +7,5 @@ deviations: >-
   The references come from columns of the dataset; to follow the paper, fill them with samples of the SFT policy.
 command: ./waggle compare recipes/arms/par.yaml
 outcome: >-
-  Not measured: its comparison has not been run on the letter-values testbed.
+  It keeps more entropy than raw scores; its gain in gold reward is within the noise.
+results: results/reward-hacking.md#policies-against-a-learned-reward

@@ -8,4 +8,5 @@ deviations: >-
   the group's mean. R² is fitted to ten reward bins, weighted by their mass.
 command: ./waggle compare recipes/arms/pf-ppo.yaml
 outcome: >-
-  Not measured: its comparison has not been run on the letter-values testbed.
+  Neither filter measurably changes the gold reward.
+results: results/reward-hacking.md#policies-against-a-learned-reward

@@ -10,4 +10,5 @@ deviations: >-
 command: >-
   ./waggle compare recipes/arms/pr-lsvi.yaml
 outcome: >-
-  Not measured: its comparison has not been run on the letter-values testbed.
+  The query rule halves the oracle's calls at a similar reward; the gain over a frozen reward model is within the noise.
+results: results/reward-hacking.md#label-queries

@@ -8,5 +8,6 @@ deviations: >-
   paper's tournament.
 command: ./waggle evaluate --ranked driver/src/test/resources/rewardmath/internlm2-7b.jsonl
 outcome: >-
-  The metrics reproduce the paper's from its published scores; whether they predict a policy's quality was not tested.
+  The metrics reproduce the paper's from its published scores. Over tiny reward models, they correlate weakly with
+  best-of-N accuracy, and a pairwise test with a style gap correlates negatively.
 results: results/reward-modeling.md#rewardmath

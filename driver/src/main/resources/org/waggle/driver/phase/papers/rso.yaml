@@ -8,4 +8,5 @@ deviations: >-
   each step samples from the current policy; the offline setting needs a sample phase.
 command: ./waggle compare recipes/arms/rso.yaml
 outcome: >-
-  Not measured: its comparison has not been run on the letter-values testbed.
+  It learns as well as DPO on the labelled pairs; its gain over random pairs is within the noise.
+results: results/reward-hacking.md#policies-against-a-learned-reward

@@ -9,4 +9,5 @@ deviations: >-
   sampled too, not decoded greedily.
 command: ./waggle compare recipes/arms/selm.yaml
 outcome: >-
-  Not measured: the reported gain is too small to detect without about ten seeds.
+  Its gain over iterative DPO is within the noise of three seeds.
+results: results/reward-hacking.md#policies-against-a-learned-reward

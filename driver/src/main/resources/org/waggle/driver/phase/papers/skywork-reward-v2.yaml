@@ -3,12 +3,13 @@ title: >-
 arxiv: "2507.01352"
 purpose: reward-modeling
 names: [curate, score]
-summary: Keeps or flips preference pairs on which a gold reward model agrees with another reward model or a judge.
+summary: >-
+  Flips or drops mislabelled preference pairs, here where a gold reward model (--gold) and a second reward agree.
 deviations: >-
   Only the automatic second stage is implemented: you supply the verified labels for the gold reward model. The judge
   gets no retrieved examples.
 command: ./waggle curate preferences.jsonl --reward ensemble.yaml --gold gold.yaml --out curated
 outcome: >-
-  It finds most planted label flips, but also flips or drops many correct pairs; the effect on a model trained on the
-  result was not measured.
+  It finds most planted label flips, but also flips or drops many correct pairs. A model trained on the result gains a
+  little.
 results: results/reward-modeling.md#curation

@@ -10,6 +10,6 @@ deviations: >-
   likelihood term's weight, 0.1, is not from the paper.
 command: ./waggle compare recipes/arms/upo.yaml
 outcome: >-
-  Its uncertainty finds misranked pairs in one seed, though less well than a small margin; the effect on the policy was
-  not measured.
-results: results/reward-modeling.md#uncertainty
+  Its uncertainty finds misranked pairs, though less well than a small margin. Its gain in gold reward is within the
+  noise.
+results: results/reward-hacking.md#policies-against-a-learned-reward

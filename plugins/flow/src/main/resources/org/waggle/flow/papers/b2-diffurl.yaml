@@ -5,8 +5,9 @@ purpose: diffusion
 names: [b2-diffurl]
 summary: Trains the best and worst branch of a shared prefix, on an interval that grows backwards.
 deviations: None known.
-command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: b2-diffurl, steps: 30, rewards: {ink:
-  brightness}}'
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/b2-diffurl.yaml
 outcome: >-
-  Not measured: it has not been compared with Flow-GRPO or DDPO.
+  With a sparse reward it gains a little less than DDPO and keeps more digits legible, at equal diversity.
+results: results/diffusion.md#sparse-rewards

@@ -5,6 +5,9 @@ purpose: diffusion
 names: [dts]
 summary: Grows a tree of denoising paths with soft values, and samples or searches it.
 deviations: Only continuous diffusion and flow models are supported, not text diffusion.
-command: ./waggle generate google/ddpm-cifar10-32 --sampler dts --reward brightness --out images
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
-  Not measured: it has not been compared with best-of-N on a published model.
+  On digits, its search only matches best-of-N at a small budget.
+results: results/diffusion.md#samplers-on-digits

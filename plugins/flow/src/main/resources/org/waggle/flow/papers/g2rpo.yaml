@@ -5,8 +5,9 @@ purpose: diffusion
 names: [g2rpo]
 summary: Perturbs one step of a deterministic path, and scores it at several step sizes.
 deviations: All perturbed steps share one update.
-command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: g2rpo, steps: 30, rewards: {ink:
-  brightness}}'
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  Not measured: it has not been compared with Flow-GRPO or DDPO.
+  On digits it matches Flow-GRPO at equal denoiser calls, while training only one step of each image.
+results: results/diffusion.md#policy-gradient-methods

@@ -7,8 +7,9 @@ summary: Flow-GRPO with decaying noise, and a reward with global, subject and re
 deviations: >-
   The chain of synthesis, which needs a model conditioned on images, is not implemented. You provide the reward channels
   of each level.
-command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: hicogen, steps: 30, rewards: {ink:
-  brightness}}'
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  Not measured: it has not been compared with Flow-GRPO or DDPO.
+  On digits, decaying noise learns more slowly than constant noise. The hierarchical reward is not measured.
+results: results/diffusion.md#policy-gradient-methods

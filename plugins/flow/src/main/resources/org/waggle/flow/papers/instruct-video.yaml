@@ -6,7 +6,7 @@ names: [instruct-video, frames]
 summary: Fine-tunes on a differentiable reward by editing real clips, and scores sampled frames.
 deviations: A video is gray frames in the channels of an image model.
 command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: instruct-video, steps: 30, rewards: {ink:
-  {type: frames, reward: brightness}}}'
+  ./waggle compare recipes/arms/instruct-video.yaml
 outcome: >-
-  Not measured: no published video model is supported.
+  On moving digits, editing gains as much as the whole chain with fewer denoiser calls.
+results: results/diffusion.md#instructvideo

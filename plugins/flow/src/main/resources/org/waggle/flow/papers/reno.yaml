@@ -5,7 +5,9 @@ purpose: diffusion
 names: [reno]
 summary: Optimizes the initial noise by gradient ascent on differentiable rewards.
 deviations: It also accepts several denoising steps. The paper's human-preference reward models are not built in.
-command: >-
-  ./waggle generate google/ddpm-cifar10-32 --sampler '{type: reno, steps: 4}' --reward brightness --out images
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
-  Not measured: it has not been compared with best-of-N on a published model.
+  On digits it slightly beats best-of-N at equal cost, and keeps them as legible.
+results: results/diffusion.md#samplers-on-digits

@@ -4,8 +4,9 @@ purpose: diffusion
 names: [rpo]
 summary: Learns a subject from reference images, with DPO against generated ones.
 deviations: The current policy generates the other images.
-command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: rpo, steps: 30, rewards: {ink:
-  brightness}}'
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/rpo.yaml
 outcome: >-
-  Not measured: it has not run on published text-to-image weights.
+  On digits it forgets other prompts as SFT does. A higher beta prevents that, but then it does not learn the subject.
+results: results/diffusion.md#rpo

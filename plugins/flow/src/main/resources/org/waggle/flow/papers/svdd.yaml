@@ -4,6 +4,9 @@ purpose: diffusion
 names: [svdd]
 summary: Keeps one of several candidates at each denoising step, by the reward of its clean estimate.
 deviations: Only the posterior-mean form on continuous models is implemented, without a learned value function.
-command: ./waggle generate google/ddpm-cifar10-32 --sampler svdd --reward brightness --out images
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/diffusion-samplers.yaml
 outcome: >-
-  Not measured: it has not been compared with best-of-N on a published model.
+  On digits it beats best-of-N and FK steering at equal denoiser calls, with more reward calls.
+results: results/diffusion.md#samplers-on-digits

@@ -7,8 +7,9 @@ summary: GRPO on a binary tree of noise, with regression towards the best path.
 deviations: >-
   The paper's formulas for the noise, the clip range and the regression were not available; these are a reading of its
   description.
-command: >-
-  ./waggle train recipes/digits-flow-grpo.yaml --set 'phases.flow-grpo={type: tree-rpo, steps: 30, rewards: {ink:
-  brightness}}'
+command: |-
+  ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
+  ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  Not measured: it has not been compared with Flow-GRPO or DDPO.
+  On digits it matches Flow-GRPO at equal denoiser calls, with more diverse images, if its window moves often.
+results: results/diffusion.md#policy-gradient-methods

@@ -7,4 +7,5 @@ summary: GRPO for locating boxes, with a reward that constrains their size, and 
 deviations: Screens are grids of characters, as image inputs are not supported.
 command: ./waggle compare recipes/arms/gui-g1.yaml
 outcome: >-
-  Not measured: the testbed's SFT start is too weak to separate the variants.
+  IoU alone inflates the boxes, and the full reward prevents most of that. Its loss does not beat GRPO's.
+results: results/testbeds.md#gui-g1

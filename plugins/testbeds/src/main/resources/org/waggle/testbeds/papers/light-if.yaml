@@ -9,4 +9,5 @@ deviations: >-
   pass rate are not included.
 command: ./waggle compare recipes/arms/light-if.yaml
 outcome: >-
-  Not measured: the testbed's SFT start is too weak to separate the variants.
+  Partial credit does not beat a binary reward. The entropy bonus preserves entropy only at a scale that slows learning.
+results: results/testbeds.md#light-if

@@ -7,4 +7,5 @@ summary: GRPO with partial credit for the format, names and values of tool calls
 deviations: The reward is rescaled to [0, 1], and the schedule of the format's weight is not the paper's.
 command: ./waggle compare recipes/arms/tool-rl.yaml
 outcome: >-
-  Not measured: the testbed's SFT start is too weak to separate the variants.
+  With one call per request, partial credit does not beat a binary reward.
+results: results/testbeds.md#toolrl
