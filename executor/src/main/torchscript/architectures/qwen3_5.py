@@ -44,6 +44,9 @@ def gated_delta_net(h: Tensor, net: Net, prefix: str, i: int, batch: Batch) -> T
     qk, v = torch.split(qkv, [qkv.size(1) - gate.size(1), gate.size(1)], 1)
     qk = torch.unflatten(qk, 1, [2, int(layer_setting(net, "linear_key_heads", i)), -1])
     q, k = (qk * torch.rsqrt((qk * qk).sum(-1, keepdim=True) + 1e-6)).unbind(1)
-    g = -param(net, prefix + "A_log").exp() * F.softplus(a + param(net, prefix + "dt_bias"))
-    out = delta_rule(q * q.size(2) ** -0.5, k, torch.unflatten(v, 1, [g.size(1), -1]), g, b.sigmoid(), batch)
+    # Four rows of eight values fill AVX-512's loop; its remainder would round differently, depending on the batch.
+    count = a.size(1)
+    a, b = [F.pad(x, [0, -count % 8]) for x in [a + param(net, prefix + "dt_bias"), b]]
+    g = -param(net, prefix + "A_log").exp() * F.softplus(a)[:, :count]
+    out = delta_rule(q * q.size(2) ** -0.5, k, torch.unflatten(v, 1, [count, -1]), g, b.sigmoid()[:, :count], batch)
     return dense(rms(out, net, prefix + "norm").flatten(1) * F.silu(gate), net, prefix + "out_proj")
