@@ -51,6 +51,7 @@ def fitted(chats, tmp_path_factory):
         max_completion_length=4,
         beta=0.1,
         lora=2,
+        bf16=False,  # In bfloat16, merging an adapter into float32 weights changes how they are rounded.
         optimizer={"learning_rate": 0.25},
         output_dir=folder / "run",
     )
