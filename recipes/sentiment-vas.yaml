@@ -11,5 +11,5 @@ rewards:
 evaluators: {}
 engine: {precision: float32, gradient-checkpointing: false}
 phases:
-  - {type: sample, model: policy, problems: 128, allocator: 8, sampler: {settings: {min-tokens: 16, max-tokens: 16}}}
-  - {type: vas, model: value, steps: 64, batch-size: 32, optimizer: {learning-rate: 5e-5}}
+  - {type: sample, model: policy, problems: 512, allocator: 8, sampler: {settings: {min-tokens: 16, max-tokens: 16}}}
+  - {type: vas, model: value, steps: 128, batch-size: 32, optimizer: {learning-rate: 1e-4}}

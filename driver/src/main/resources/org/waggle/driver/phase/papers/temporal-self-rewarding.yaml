@@ -8,5 +8,9 @@ summary: >-
 deviations: >-
   The first round's samples serve as the initial model's, so all rounds use the same prompts. The grading prompt is
   Waggle's own.
-command: ./waggle methods temporal-self-rewarding
-outcome: "Not measured: it needs a policy that grades itself reliably over several rounds, which no testbed provides."
+command: >-
+  ./waggle compare recipes/arms/temporal-self-rewarding.yaml
+outcome: >-
+  Over five rounds with a reward model, past rejected completions do not change the gold reward. Self-grading and the
+  look-ahead copy are not measured.
+results: results/reward-hacking.md#policies-against-a-learned-reward

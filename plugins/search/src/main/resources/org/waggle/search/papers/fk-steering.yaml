@@ -9,5 +9,7 @@ deviations: >-
 command: |-
   ./waggle train recipes/sentiment-vas.yaml
   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/testbeds/sentiment-search.yaml
-outcome: It matches best-of-N at equal cost on text, with fewer policy tokens. On CIFAR-10 it is not measurably better either.
+outcome: >-
+  It matches best-of-N at equal cost on text, with fewer policy tokens. On CIFAR-10 and digits it reaches a higher
+  reward, but an independent classifier confirms no gain.
 results: results/search.md#sentiment

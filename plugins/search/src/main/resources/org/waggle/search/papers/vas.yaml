@@ -9,5 +9,6 @@ deviations: >-
 command: |-
   ./waggle train recipes/sentiment-vas.yaml
   ./waggle evaluate distilbert/distilgpt2 --recipe recipes/testbeds/sentiment-search.yaml
-outcome: With a value model trained on few samples, it is far behind best-of-N at equal cost, and not clearly ahead of plain sampling.
+outcome: >-
+  With a value model trained on few samples, it beats plain sampling, but is far behind best-of-N at equal cost.
 results: results/search.md#sentiment
