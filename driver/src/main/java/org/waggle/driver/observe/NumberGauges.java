@@ -28,6 +28,8 @@ final class NumberGauges implements DriverPlugin {
     public void registerMetrics(String application, PluginContext context) {
         MetricRegistry registry = context.metricRegistry();
         watcher = name -> registry.gauge(name, () -> (Gauge<Double>) () -> numbers.number(name));
+        // Spark ignores a plugin whose registry is still empty, as it is before the first step.
+        watcher.accept("step");
         numbers.watch(watcher);
         numbers.names().forEach(watcher);
     }
