@@ -12,10 +12,10 @@ from attention import unpack, unpack_runs
 from batch import packed_batch
 from head import gradient_norms, head_logits
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
-from network_heads import lm_head, scored_rows, scores_backward, scores_forward
+from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
 from onednn import reordered
 from sampling import Sampling
-from scoring import scored, write_scores
+from scoring import scored
 from spans import unpack_spans
 from stages import infer, stages_backward, stages_forward
 from tape import Trained, network
@@ -36,7 +36,7 @@ def score(
     net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
-    write_scores(out, scores_forward(final, net, chosen), scored_rows(final, net, chosen))
+    write_outputs(out, scores_forward(final, net, chosen), final, net, chosen)
 
 
 def head_gradient_norms(
@@ -75,7 +75,7 @@ def forward_pass(
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
     scores = scores_forward(final, net, chosen)
-    write_scores(out, scores, scored_rows(final, net, chosen))
+    write_outputs(out, scores, final, net, chosen)
     saved.extend([final, scores])
     return saved
 

@@ -6,7 +6,7 @@ import torch
 from torch import Tensor
 
 from head import Head
-from scoring import Heads, Scored, add_rows, heads_backward, heads_forward
+from scoring import Heads, Scored, add_rows, heads_backward, heads_forward, write_scores
 from tape import Net, has, setting
 
 
@@ -31,6 +31,11 @@ def scores_forward(out: Tensor, net: Net, scored: Scored) -> Tensor:
     if setting(net, "head.encoder") > 0:
         return torch.cat([out.new_zeros([2, scored.rows.size(0)]), out.index_select(0, scored.rows).t()])
     return heads_forward(scored_rows(out, net, scored), decoder_heads(net, net.weights), scored)
+
+
+def write_outputs(target: Tensor, scores: Tensor, out: Tensor, net: Net, scored: Scored) -> None:
+    """As write_scores(); gathers the hidden states only if target has rows for them."""
+    write_scores(target, scores, scored_rows(out, net, scored) if target.size(0) > scores.size(0) else out)
 
 
 def scores_backward(

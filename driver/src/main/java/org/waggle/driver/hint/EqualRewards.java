@@ -16,8 +16,7 @@ record EqualRewards() implements Hint {
     /** A single completion has no siblings, and a critic is a baseline without them. */
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
-        boolean onlyScores = !phase.trains() && phase.sampling().isEmpty();
-        return !onlyScores
+        return phase.trains()
                 && phase.completionsPerStep() != phase.problemsPerStep()
                 && !phase.objective().trainsValueHead();
     }

@@ -33,9 +33,12 @@ import org.waggle.executor.policy.ModelSpec;
  * What a run says when it begins or goes on: its size and place, and what a person should know of data and machines.
  */
 record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, Screen screen) {
-    /** @param finished steps that are done */
-    void say(Session session, int finished) {
-        screen.say(size(session, finished));
+    /**
+     * @param finished steps that are done
+     * @param isNextPart whether this process has just finished the preceding part of the run
+     */
+    void say(Session session, int finished, boolean isNextPart) {
+        screen.say(size(session, finished, isNextPart));
         tellPlacement(session);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
@@ -115,7 +118,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         }
     }
 
-    private String size(Session session, int finished) {
+    private String size(Session session, int finished, boolean isNextPart) {
         long parameters = session.models().stream()
                 .mapToLong(model -> model.spec().parameters())
                 .sum();
@@ -126,7 +129,9 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
                 .formatted(
                         recipe.name(),
                         parameters,
-                        finished == 0 ? "all" : "resuming after step %,d of".formatted(finished),
+                        finished == 0
+                                ? "all"
+                                : "%s after step %,d of".formatted(isNextPart ? "continuing" : "resuming", finished),
                         recipe.totalSteps(),
                         Storage.shown(folder.root()),
                         ui);

@@ -254,7 +254,7 @@ public final class TrainingRun {
             int finished = manifest == null ? 0 : manifest.step();
             requireSteps(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
-            opening().say(session, finished);
+            opening().say(session, finished, finished == part.from() && finished > begunAfter);
             List<MetricsLine> lines =
                     train(session, checkpoints, beginning(part, manifest, session, checkpoints), trackers);
             Reports.write(storage, folder, lines);

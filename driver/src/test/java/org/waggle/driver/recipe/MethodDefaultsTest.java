@@ -152,7 +152,7 @@ class MethodDefaultsTest {
     @CsvSource({
         "ppo,1,1,''",
         "reinforce-plus-plus,1,1,''",
-        "sample,0,0,''",
+        "sample,1,0,''",
         "grpo,1,0,every group has equal rewards",
         "raft,0,0,no sample was selected"
     })

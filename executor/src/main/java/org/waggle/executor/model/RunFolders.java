@@ -25,11 +25,12 @@ public record RunFolders(Storage storage) {
 
     /** The folder of a run's samples; refuses a run that has none. */
     public String rollouts(String run) {
-        Path folder = open(run).rollouts();
-        if (storage.exists(open(run).evaluations())) {
+        RunFolder opened = open(run);
+        Path folder = opened.rollouts();
+        if (storage.exists(opened.evaluations())) {
             throw RunException.input(
                     "Cannot read %s: a job has no rollouts (read the Parquet files in %s)",
-                    folder, Storage.shown(open(run).evaluations()));
+                    folder, Storage.shown(opened.evaluations()));
         }
         if (!storage.exists(folder)) {
             throw RunException.input(

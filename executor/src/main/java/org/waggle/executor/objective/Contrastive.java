@@ -2,7 +2,6 @@ package org.waggle.executor.objective;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.BatchTotals;
@@ -63,13 +62,15 @@ public record Contrastive(
                 .mapToObj(side -> widened(ranking.derivatives().get(side), sequences.get(side)))
                 .toList();
         Seed seed = item.group().under(SEED);
-        IntFunction<View> views = index -> view(sequences.get(index % 2), derivatives.get(index % 2), seed.at(index));
+        List<View> views = IntStream.range(0, 4)
+                .mapToObj(index -> view(sequences.get(index % 2), derivatives.get(index % 2), seed.at(index)))
+                .toList();
         double share = weight * item.weight() / totals.items() / 2;
         double loss = ranking.loss();
         for (int side = 0; side < 2; side++) {
-            View anchor = views.apply(side);
-            View positive = views.apply(2 + side);
-            View negative = views.apply(3 - side);
+            View anchor = views.get(side);
+            View positive = views.get(2 + side);
+            View negative = views.get(3 - side);
             double margin = (anchor.cosine(positive) - anchor.cosine(negative)) / temperature;
             double slope = share * Logistic.slope(margin, 1) / temperature;
             anchor.backward(positive, slope);

@@ -1,29 +1,23 @@
 package org.waggle.executor.sampler;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.waggle.common.spi.DecodingSession;
 
 /**
  * Continuous batching (Yu et al., Orca, OSDI 2022): a closed sequence frees its slot for the next one at once, and the
- * prompt of a group is computed once. Slots are refilled when a quarter of them is free, as computing a few prompts
- * costs nearly as much as computing many. A sequence that waits between turns is never evicted, so its next turn
- * computes only the appended tokens.
+ * prompt of a group is computed once. A sequence that waits between turns is never evicted, so its next turn computes
+ * only the appended tokens.
  */
 public final class ContinuousBatch extends GeneratorLoop {
     private final DecodingSession session;
     private final Queue<Turn> waiting = new ArrayDeque<>();
-    private final Queue<Integer> free = new PriorityQueue<>();
+    private final SlotPool pool;
     private final Map<Integer, Integer> slotOfSequence = new HashMap<>();
     private final SortedMap<Integer, Turn> continuingBySlot = new TreeMap<>();
     private final SortedMap<Integer, LiveTurn> liveBySlot = new TreeMap<>();
@@ -31,7 +25,7 @@ public final class ContinuousBatch extends GeneratorLoop {
     /** A generator over all slots of a session, which the caller closes. */
     public ContinuousBatch(DecodingSession session) {
         this.session = session;
-        IntStream.range(0, session.slots()).forEach(free::add);
+        this.pool = new SlotPool(session);
     }
 
     @Override
@@ -53,7 +47,7 @@ public final class ContinuousBatch extends GeneratorLoop {
     protected void release(int sequence) {
         Integer slot = slotOfSequence.remove(sequence);
         if (slot != null) {
-            free.add(slot);
+            pool.release(slot);
         }
     }
 
@@ -64,9 +58,8 @@ public final class ContinuousBatch extends GeneratorLoop {
             append();
             return true;
         }
-        int admitted = Math.min(waiting.size(), free.size());
-        if (admitted > 0 && (free.size() * 4 >= session.slots() || liveBySlot.isEmpty())) {
-            refill(admitted);
+        if (pool.isWorthRefilling() || liveBySlot.isEmpty()) {
+            refill();
         }
         if (liveBySlot.isEmpty()) {
             return false;
@@ -83,24 +76,14 @@ public final class ContinuousBatch extends GeneratorLoop {
         continuingBySlot.clear();
     }
 
-    private void refill(int count) {
-        IdentityHashMap<int[], Integer> rowOfPrompt = new IdentityHashMap<>();
-        List<int[]> prompts = new ArrayList<>();
-        int[] rows = new int[count];
-        int[] slots = new int[count];
-        for (int i = 0; i < count; i++) {
+    private void refill() {
+        while (!waiting.isEmpty() && pool.free() > 0) {
             Turn turn = waiting.remove();
-            rows[i] = rowOfPrompt.computeIfAbsent(turn.context(), prompt -> {
-                prompts.add(prompt);
-                return prompts.size() - 1;
-            });
-            slots[i] = free.remove();
-            slotOfSequence.put(turn.sequence(), slots[i]);
-            liveBySlot.put(slots[i], new LiveTurn(turn, session));
+            int slot = pool.take(turn.context());
+            slotOfSequence.put(turn.sequence(), slot);
+            liveBySlot.put(slot, new LiveTurn(turn, session));
         }
-        try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
-            session.seat(prefix, rows, slots);
-        }
+        pool.prefill();
     }
 
     private void step() {

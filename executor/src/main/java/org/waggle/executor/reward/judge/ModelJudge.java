@@ -21,4 +21,15 @@ public interface ModelJudge extends Reward {
     default boolean truncates(ModelSpec spec) {
         return false;
     }
+
+    @Override
+    default Kind kind() {
+        return Kind.LEARNED_SCORE;
+    }
+
+    /** A model's time grows with the tokens that it reads, and its first call also loads it. */
+    @Override
+    default boolean hasTimeLimit() {
+        return false;
+    }
 }

@@ -250,16 +250,6 @@ public record ModelReward(
     }
 
     @Override
-    public Kind kind() {
-        return Kind.LEARNED_SCORE;
-    }
-
-    @Override
-    public boolean hasTimeLimit() {
-        return false;
-    }
-
-    @Override
     public boolean judgesAlone() {
         return true;
     }

@@ -196,16 +196,6 @@ public record PosteriorReward(
     }
 
     @Override
-    public Kind kind() {
-        return Kind.LEARNED_SCORE;
-    }
-
-    @Override
-    public boolean hasTimeLimit() {
-        return false;
-    }
-
-    @Override
     public boolean judgesAlone() {
         return true;
     }

@@ -3,13 +3,11 @@ package org.waggle.search.branch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -23,6 +21,7 @@ import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.SampledTokens;
+import org.waggle.executor.sampler.SlotPool;
 import org.waggle.executor.sampler.StopRule;
 
 /**
@@ -34,7 +33,7 @@ public final class SearchBatch {
     private final Rollout rollout;
     private final DecodingSession session;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
-    private final Queue<Integer> free = new PriorityQueue<>();
+    private final SlotPool pool;
     private final List<Live> live = new ArrayList<>();
     private final StopRule stop;
 
@@ -47,7 +46,7 @@ public final class SearchBatch {
         this.rollout = rollout;
         this.session = rollout.policy();
         this.stop = new StopRule(settings, session::ends, session::text);
-        IntStream.range(0, session.slots()).forEach(free::add);
+        this.pool = new SlotPool(session);
     }
 
     /** Runs one search of so many branches for each requested sample, whose index it is given. */
@@ -81,7 +80,7 @@ public final class SearchBatch {
     /** Runs until every search is over. */
     public void run() {
         while (!waiting.isEmpty() || !live.isEmpty()) {
-            if (free.size() * 4 >= session.slots() || live.isEmpty()) {
+            if (pool.isWorthRefilling() || live.isEmpty()) {
                 admit();
             }
             resume();
@@ -94,31 +93,15 @@ public final class SearchBatch {
     }
 
     private void admit() {
-        IdentityHashMap<int[], Integer> rowOfPrompt = new IdentityHashMap<>();
-        List<int[]> prompts = new ArrayList<>();
-        IntStream.Builder rows = IntStream.builder();
-        IntStream.Builder slots = IntStream.builder();
-        while (!waiting.isEmpty() && waiting.element().width() <= free.size()) {
+        while (!waiting.isEmpty() && waiting.element().width() <= pool.free()) {
             Waiting next = waiting.remove();
-            int row = rowOfPrompt.computeIfAbsent(next.prompt(), prompt -> {
-                prompts.add(prompt);
-                return prompts.size() - 1;
-            });
-            List<Branch> branches = Stream.generate(() -> new Branch(free.remove(), new SampledTokens(stop)))
+            List<Branch> branches = Stream.generate(() -> new Branch(pool.take(next.prompt()), new SampledTokens(stop)))
                     .limit(next.width())
                     .toList();
-            branches.forEach(branch -> {
-                rows.add(row);
-                slots.add(branch.slot());
-            });
             Branches own = new Branches(rollout, next.request(), branches);
             live.add(new Live(own, next.start().apply(own)));
         }
-        if (!prompts.isEmpty()) {
-            try (DecodingSession.Prefix prefix = session.prefill(prompts)) {
-                session.seat(prefix, rows.build().toArray(), slots.build().toArray());
-            }
-        }
+        pool.prefill();
     }
 
     private void resume() {
@@ -129,7 +112,7 @@ public final class SearchBatch {
             }
             if (!each.branches().areBusy()) {
                 searches.remove();
-                each.branches().all().forEach(branch -> free.add(branch.slot()));
+                each.branches().all().forEach(branch -> pool.release(branch.slot()));
             }
         }
     }

@@ -138,14 +138,4 @@ public record ValueReward(
     public Set<String> neededColumns(Set<String> columns) {
         return Set.of();
     }
-
-    @Override
-    public Kind kind() {
-        return Kind.LEARNED_SCORE;
-    }
-
-    @Override
-    public boolean hasTimeLimit() {
-        return false;
-    }
 }
