@@ -185,6 +185,12 @@ class JudgesIT {
                 WHERE phase = 'score' GROUP BY phase""");
         assertThat(pairs.code()).as(pairs.err()).isZero();
         assertThat(pairs.out()).containsPattern("score\\W+8\\W+8\\W+8\\W");
+        String agreeing =
+                Waggle.spark("local[2]", "rollouts", run.root().toString(), """
+                SELECT 'share', count_if(margin > 0) / 8 FROM rollout_pairs WHERE phase = 'score'""").out();
+        assertThat(agreeing)
+                .containsPattern("share\\W+"
+                        + run.metrics().get(3).number("pair_accuracy/quality").orElseThrow());
     }
 
     private static final String VERIFIER = """

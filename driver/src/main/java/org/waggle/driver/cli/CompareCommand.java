@@ -23,6 +23,7 @@ import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.compare.ArmsFile;
 import org.waggle.driver.compare.Comparison;
 import org.waggle.driver.compare.ComparisonReport;
+import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.ArmRuns;
@@ -120,14 +121,23 @@ final class CompareCommand implements Callable<Integer> {
     private Optional<Objection> unmeasured(ArmsFile file, Arm arm, ArmRecipes read) {
         for (long seed : file.seeds()) {
             Recipe recipe = read.read(ArmRuns.name(arm, seed), text(arm), overrides(arm, seed));
-            if (!recipe.measured().contains(file.metric())) {
+            List<String> measured = measured(recipe);
+            if (!measured.contains(file.metric())) {
                 return Optional.of(new Objection(
                         "metric",
                         "Invalid metric: %s (must be one of %s, which arm %s measures)"
-                                .formatted(file.metric(), recipe.measured(), arm.name())));
+                                .formatted(file.metric(), measured, arm.name())));
             }
         }
         return Optional.empty();
+    }
+
+    private static List<String> measured(Recipe recipe) {
+        Stream<String> ofPairs = recipe.phases().stream()
+                .filter(phase -> !phase.trains() && phase.sampling().isEmpty())
+                .flatMap(phase -> (phase.rewards().isEmpty() ? recipe.rewards() : phase.rewards()).keySet().stream())
+                .map(reward -> StepMetrics.PAIR_ACCURACY + reward);
+        return Stream.concat(recipe.measured().stream(), ofPairs).distinct().toList();
     }
 
     private String again() {

@@ -1,8 +1,10 @@
 package org.waggle.driver.compare;
 
 import java.util.List;
+import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.driver.phase.StepMetrics;
 
 /**
  * What {@code waggle compare} reads: arms, and the seeds with which each of them runs.
@@ -20,7 +22,7 @@ public record ArmsFile(
 
         @Doc("Random seeds. Each arm runs once per seed.") List<Long> seeds,
 
-        @Doc("EVALUATOR/METRIC to compare, such as held-out/pass@1.")
+        @Doc("EVALUATOR/METRIC to compare, such as held-out/pass@1, or pair_accuracy/REWARD of a score phase.")
         String metric,
 
         @Doc("Additional metrics to show, such as reward/mean, averaged over the last 10 steps that logged them.")
@@ -44,6 +46,13 @@ public record ArmsFile(
 
     /** The metric's name in {@code metrics.jsonl}. */
     public String metricName() {
-        return "eval/" + metric;
+        return pairReward().isPresent() ? metric : "eval/" + metric;
+    }
+
+    /** Returns the reward whose accuracy on preference pairs is compared; empty for an evaluator's metric. */
+    public Optional<String> pairReward() {
+        return metric.startsWith(StepMetrics.PAIR_ACCURACY)
+                ? Optional.of(metric.substring(StepMetrics.PAIR_ACCURACY.length()))
+                : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package org.waggle.driver.phase;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
@@ -9,6 +10,7 @@ import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.GroupId;
+import org.waggle.common.data.GroupSummary;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ScoreStage;
@@ -67,5 +69,10 @@ final class GivenRollouts implements Rollouts {
     @Override
     public boolean areFresh() {
         return false;
+    }
+
+    @Override
+    public Map<String, Double> metrics(List<GroupSummary> batch) {
+        return StepMetrics.ofPairs(batch);
     }
 }

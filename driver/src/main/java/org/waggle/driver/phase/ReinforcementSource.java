@@ -65,6 +65,7 @@ final class ReinforcementSource implements ExperienceSource {
         ItemWorker worker = new ItemWorker(decisions.estimators(node -> scored.of(node, picks)), round.behaviour());
         SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
         numbers.putAll(round.numbers());
+        numbers.putAll(rollouts.metrics(own.summaries()));
         numbers.putAll(advantageMetrics(scored));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());

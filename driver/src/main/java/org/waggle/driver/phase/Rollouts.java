@@ -1,6 +1,8 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.stage.ScoreStage.Scored;
@@ -24,6 +26,11 @@ interface Rollouts {
     /** Returns whether the run's policies sampled them for this step, as opposed to recorded or given completions. */
     default boolean areFresh() {
         return true;
+    }
+
+    /** Returns the metrics that only this kind of completions has. */
+    default Map<String, Double> metrics(List<GroupSummary> batch) {
+        return Map.of();
     }
 
     /** Returns what the logits were divided by, above 0, in a phase with these settings. */

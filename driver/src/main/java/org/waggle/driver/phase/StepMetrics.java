@@ -16,6 +16,9 @@ import org.waggle.driver.plan.Step;
 
 /** Numbers of a batch of rollouts, by the field's names. */
 public final class StepMetrics {
+    /** Prefix of a reward's accuracy on preference pairs. */
+    public static final String PAIR_ACCURACY = "pair_accuracy/";
+
     private static final List<String> BY_NODE =
             List.of("reward/mean", "frac_reward_zero_std", "completions/mean_length", "entropy");
 
@@ -60,6 +63,27 @@ public final class StepMetrics {
         metrics.put("entropy", mean(samples.stream().mapToDouble(SampleSummary::meanEntropy)));
         // Inference servers return no entropies; the objective's metric of this name is logged instead.
         metrics.remove("entropy", Double.NaN);
+        return metrics;
+    }
+
+    /**
+     * For groups that are a dataset's preference pairs: {@code pair_accuracy/NAME}, the fraction in which that reward
+     * scores the chosen completion higher. A tie or a missing score counts as an error. Empty for single completions.
+     */
+    static SortedMap<String, Double> ofPairs(List<GroupSummary> batch) {
+        SortedMap<String, Double> metrics = new TreeMap<>();
+        for (GroupSummary pair : batch) {
+            if (pair.samples().size() == 2) {
+                Map<String, Double> rejected = pair.sample(1).channels();
+                pair.sample(0)
+                        .channels()
+                        .forEach((name, score) -> metrics.merge(
+                                PAIR_ACCURACY + name,
+                                score > rejected.getOrDefault(name, Double.NaN) ? 1.0 : 0.0,
+                                Double::sum));
+            }
+        }
+        metrics.replaceAll((name, correct) -> correct / batch.size());
         return metrics;
     }
 
