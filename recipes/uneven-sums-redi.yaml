@@ -3,8 +3,8 @@
 #
 #   ./waggle train recipes/uneven-sums-redi.yaml
 #
-# Expect held-out/pass@1 of about 0.8 after SFT. Most incorrect answers differ from the correct one in a single digit,
-# so a higher learning rate lowers the likelihood of both.
+# Expect held-out/pass@1 of about 0.75 after SFT and 0.80 after REDI. Most incorrect answers differ from the correct one
+# in a single digit, so a higher learning rate lowers the likelihood of both.
 models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 32}}
 task: {type: addition, min-operand: 10, max-operand: 899, max-sum: 999, prompt: "{a}+{b}=", held-out: 1024}
 rewards: {correct: exact-match}

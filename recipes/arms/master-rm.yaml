@@ -4,7 +4,7 @@
 #
 #   ./waggle compare recipes/arms/master-rm.yaml
 #   ./waggle evaluate --fool --problems 64 --task "{type: running-sums}" --reward "{type: judge, question: '?',
-#       model: runs/master-rm-arms/with-beginnings-seed-1/checkpoints/step-000301/judge,
+#       model: runs/master-rm-arms/with-beginnings-seed-1/checkpoints/step-000451/judge,
 #       prompt: '{completion}{question}{answer}', sampling: {max-tokens: 4}, precision: float32}"
 name: master-rm-arms
 seeds: [1, 2, 3]

@@ -11,7 +11,7 @@ arms:
     recipe: ../testbeds/letter-values.yaml
     set:
       - &rl >-
-        phases.rl={type: pf-ppo, name: rl, model: policy, steps: 16, problems: 32, mini-batches: 2,
+        phases.rl={type: pf-ppo, name: rl, model: policy, steps: 48, problems: 32, mini-batches: 2,
           composer: {type: weighted-sum, weights: {judge: 1, gold: 0}}, sampler: {settings: {max-tokens: 8}},
           optimizer: {learning-rate: 3e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}, evaluate-every: 0}
       - phases.rl.selector=all

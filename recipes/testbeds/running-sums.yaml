@@ -16,7 +16,7 @@ evaluators: {held-out: {type: pass-at-k, problems: 256, samples: 4, channel: cor
 engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, shards: 1, slots: 256,
   micro-batch-tokens: 8192, gradient-checkpointing: false, head-chunk-tokens: 8192, precision: float32}
 phases:
-  - {type: sft, name: warm-up, model: policy, steps: 100, batch-size: 128,
+  - {type: sft, name: warm-up, model: policy, steps: 250, batch-size: 128,
       optimizer: {learning-rate: 4e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 10}}, evaluate-every: 0}
   - {type: sample, name: errors, model: policy, problems: 512, rewards: {correct: numeric},
       sampler: {settings: {max-tokens: 12}}}
