@@ -1292,8 +1292,8 @@ class TuluDpo(PairsPhase):
 
 class UnifiedRewardThink(RlPhase):
     """Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
-    phases with a reward named right. For a judge that reasons, add the paper's format reward, format-tags, to its
-    rewards.
+    phases with a reward named right. For a judge that reasons, set rewards to both right and the paper's format reward,
+    format-tags: a phase's rewards replace these.
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 

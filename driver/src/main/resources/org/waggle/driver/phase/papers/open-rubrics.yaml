@@ -9,5 +9,9 @@ summary: >-
 deviations: >-
   One model writes and applies rubrics, where the paper trains two, and the prompts are Waggle's own. A rubric must
   recover the label in both orders, and must not copy a completion.
-command: ./waggle methods open-rubrics
-outcome: "Not measured: it needs a teacher that writes useful rubrics, which no testbed model does."
+command: |-
+  ./waggle train recipes/testbeds/principles-start.yaml --run principles-start
+  ./waggle compare recipes/arms/open-rubrics.yaml
+outcome: >-
+  A tiny judge learns hidden principles from its own rubrics, but slightly less well than from the labels directly.
+results: results/llm-judges.md#openrubrics

@@ -8,5 +8,5 @@ deviations: >-
   the group's mean. R² is fitted to ten reward bins, weighted by their mass.
 command: ./waggle compare recipes/arms/pf-ppo.yaml
 outcome: >-
-  Neither filter measurably changes the gold reward.
+  In a run long enough to overoptimize, the best-and-random filter keeps more gold reward; best-and-worst does not.
 results: results/reward-hacking.md#policies-against-a-learned-reward

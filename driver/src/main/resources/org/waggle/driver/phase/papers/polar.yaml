@@ -6,6 +6,9 @@ summary: Pre-trains a reward model without labels to recognize completions from 
 deviations: >-
   The pool is whichever models and checkpoints the recipe samples from, on your prompts instead of corpus prefixes. A
   newline replaces the special separator token, and pairs of unequal length are skipped.
-command: ./waggle methods polar
+command: >-
+  ./waggle compare recipes/arms/polar.yaml
 outcome: >-
-  Not measured: the effect needs a large pool of diverse policies, which no testbed has.
+  Pre-training on 24 policies beats 200 labelled pairs on new styles, and both together are best. RL against the result
+  is not measured.
+results: results/reward-hacking.md#polar

@@ -8,5 +8,10 @@ summary: >-
 deviations: >-
   The spark-stepwise phase trains a classifier; process-judge with judge-sft trains the paper's generative model.
   Meta-critique and the two step-level advantages are not implemented.
-command: ./waggle methods process-judge
-outcome: "Not measured: it needs a verifier that reasons about each step, which no testbed model does."
+command: |-
+  ./waggle train recipes/testbeds/verifier-start.yaml --run verifier-start
+  ./waggle compare recipes/arms/spark-stepwise.yaml
+outcome: >-
+  Votes remove a verifier's varying errors, but not its systematic ones. RL against the distilled judge learns without
+  ground truth, and stays well below RL with it.
+results: results/llm-judges.md#process-rewards

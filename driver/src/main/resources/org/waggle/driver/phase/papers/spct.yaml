@@ -7,5 +7,10 @@ summary: >-
 deviations: >-
   Training uses pairs or single completions, not longer lists, and mixes in no general instruction data. Hinted
   sampling runs only where no other critique is usable. The prompts are Waggle's own.
-command: ./waggle methods spct
-outcome: "Not measured: it needs a judge that writes critiques, which no testbed model does."
+command: |-
+  ./waggle train recipes/testbeds/principles-start.yaml --run principles-start
+  ./waggle compare recipes/arms/spct.yaml
+outcome: >-
+  On a tiny judge, SFT on its own critiques followed by GRPO far exceeds either stage alone. Voting helps; the meta
+  reward model adds nothing.
+results: results/llm-judges.md#spct

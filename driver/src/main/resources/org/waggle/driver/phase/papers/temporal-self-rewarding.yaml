@@ -11,6 +11,6 @@ deviations: >-
 command: >-
   ./waggle compare recipes/arms/temporal-self-rewarding.yaml
 outcome: >-
-  Over five rounds with a reward model, past rejected completions do not change the gold reward. Self-grading and the
-  look-ahead copy are not measured.
+  Over twelve rounds with a reward model, past rejected completions keep the gold reward rising while iterative DPO
+  declines. Self-grading and the look-ahead copy are not measured.
 results: results/reward-hacking.md#policies-against-a-learned-reward

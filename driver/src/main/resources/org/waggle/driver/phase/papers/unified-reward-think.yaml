@@ -7,5 +7,9 @@ summary: >-
 deviations: >-
   Text only: the judge sees no images or videos. It gives a verdict on each completion instead of naming the better
   one, and GRPO also replays a tenth of the correctly judged examples.
-command: ./waggle methods unified-reward-think
-outcome: "Not measured: it needs a teacher and a judge that reason, which no testbed model does."
+command: |-
+  ./waggle train recipes/testbeds/principles-start.yaml --run principles-start
+  ./waggle compare recipes/arms/unified-reward-think.yaml
+outcome: >-
+  Each stage improves a tiny judge. GRPO on its errors does no better than on all pairs, as both saturate.
+results: results/llm-judges.md#unifiedreward-think

@@ -8,5 +8,6 @@ deviations: >-
   The weights go into the last user message instead of the system message, and angles are whole degrees. It samples 8
   completions per prompt and updates after every batch.
 command: ./waggle train recipes/testbeds/directional.yaml
-outcome: The weight in the prompt steers the length of completions, in one run with rule-based rewards.
+outcome: >-
+  The weight in the prompt steers the length of completions, with rule-based rewards.
 results: results/testbeds.md#directional-preference-alignment
