@@ -150,7 +150,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         if (share == 0 || share == 1) {
             return share == 0 ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
         }
-        return evidence.agg(expr("percentile(round(strength, 4), %sD)".formatted(share)))
+        return evidence.agg(expr("percentile(round(strength, %d), %sD)".formatted(StrengthRule.DECIMALS, share)))
                 .first()
                 .getDouble(0);
     }

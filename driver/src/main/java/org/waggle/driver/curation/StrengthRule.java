@@ -1,5 +1,7 @@
 package org.waggle.driver.curation;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Map;
 import org.waggle.driver.curation.Decision.Action;
 import org.waggle.executor.task.RowTask;
@@ -13,20 +15,27 @@ import org.waggle.executor.task.RowTask;
  * deviation of the members' margins, or 0 for a single model.
  *
  * @param flipUpTo highest strength that may be flipped
- * @param softenUpTo highest strength that is smoothed
+ * @param softenUpTo strength below which labels are smoothed
  */
 record StrengthRule(double flipUpTo, double softenUpTo) implements Rule {
+    /** Strengths are rounded to this many decimals, both for the quantiles and for the comparison with them. */
+    static final int DECIMALS = 4;
+
     private static final double SMOOTHED = 0.9;
 
     @Override
     public Decision decide(Evidence pair) {
         double strength = pair.strength();
         double deviation = Double.isNaN(pair.deviation()) ? 0 : pair.deviation();
-        if (strength <= flipUpTo && strength < -deviation) {
+        double rounded = BigDecimal.valueOf(strength)
+                .setScale(DECIMALS, RoundingMode.HALF_UP)
+                .doubleValue();
+        if (rounded <= flipUpTo && strength < -deviation) {
             return new Decision(
                     Action.FLIPPED, "the reward contradicts the label", targets(pair.probability(), -strength));
         }
-        if (strength <= softenUpTo) {
+        // An LLM judge or a rule gives many pairs one strength. Where that supports their labels, none is the weaker.
+        if (rounded < softenUpTo || (rounded <= softenUpTo && rounded <= 0)) {
             return new Decision(
                     Action.SOFTENED,
                     "the preference is weak",

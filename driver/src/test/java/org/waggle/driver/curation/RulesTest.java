@@ -45,4 +45,11 @@ class RulesTest {
                 .isEqualTo(action);
         assertThat(ConsistencyRule.needsJudge(strength, gold)).isEqualTo(needsJudge);
     }
+
+    @ParameterizedTest
+    @CsvSource({"-7,-0.7778,0.7778,FLIPPED", "7,-0.7778,0.7778,KEPT", "9,1,1,KEPT", "0,0,0,SOFTENED"})
+    void tiedStrengthsOfAJudgeAreDecidedBySign(int grades, double flip, double soften, Decision.Action expected) {
+        Evidence pair = new Evidence(grades / 9.0, NaN, NaN, NaN, 1);
+        assertThat(new StrengthRule(flip, soften).decide(pair).action()).isEqualTo(expected);
+    }
 }
