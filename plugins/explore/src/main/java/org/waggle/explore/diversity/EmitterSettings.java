@@ -13,8 +13,25 @@ public record EmitterSettings(
         @Default("0") @Doc("A controller can start an emitter if its return is above this.")
         double minReturn)
         implements Serializable {
+    static final int TRIAL_GENERATIONS = 6;
+
     /** Validates the ranges. */
     public EmitterSettings {
         Check.that(population >= 1, "population", population, "must be >= 1");
+    }
+
+    /** Returns the cost of trying a new emitter. */
+    int episodesPerTrial() {
+        return population * (1 + (TRIAL_GENERATIONS - 1) * Emitter.OFFSPRING);
+    }
+
+    /** Validates that a step can pay for one trial; without any, the search would be plain novelty search. */
+    void requireBudget(EvolutionSettings evolution) {
+        Check.that(
+                evolution.evaluations() >= episodesPerTrial(),
+                "evolution.evaluations",
+                evolution.evaluations(),
+                "must be >= %d, which starting an emitter takes; or lower emitters.population"
+                        .formatted(episodesPerTrial()));
     }
 }

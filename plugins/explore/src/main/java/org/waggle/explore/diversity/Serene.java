@@ -21,6 +21,7 @@ public record Serene(
     /** Validates the steps. */
     public Serene {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
+        emitters.requireBudget(evolution);
     }
 
     @Override

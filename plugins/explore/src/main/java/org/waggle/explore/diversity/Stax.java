@@ -22,6 +22,7 @@ public record Stax(
     /** Validates the steps. */
     public Stax {
         Check.that(steps >= 1, "steps", steps, "must be >= 1");
+        emitters.requireBudget(evolution);
     }
 
     @Override

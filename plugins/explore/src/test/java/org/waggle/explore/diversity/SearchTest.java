@@ -1,6 +1,7 @@
 package org.waggle.explore.diversity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
@@ -116,7 +117,7 @@ class SearchTest {
 
     @Test
     void withoutRewardsSereneIsNoveltySearch() {
-        String keys = "environment: point-maze, steps: 2, evolution: {evaluations: 50, population: 10}";
+        String keys = "environment: point-maze, steps: 2, evolution: {evaluations: 70, population: 10}";
 
         assertThat(Jobs.run("{type: serene, emitters: {min-return: 99}, %s}".formatted(keys))
                         .get(1)
@@ -125,5 +126,12 @@ class SearchTest {
                 .isEqualTo(Jobs.run("{type: novelty-search, %s}".formatted(keys))
                         .get(1)
                         .evaluations());
+    }
+
+    @Test
+    void aBudgetThatCannotStartAnEmitterIsRefused() {
+        assertThatThrownBy(() -> Jobs.run(
+                        "{type: serene, environment: point-maze, evolution: {evaluations: 65, population: 10}}"))
+                .hasMessageContaining("65 (must be >= 66, which starting an emitter takes");
     }
 }
