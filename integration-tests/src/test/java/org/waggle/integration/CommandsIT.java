@@ -189,6 +189,14 @@ class CommandsIT {
     }
 
     @Test
+    void rolloutsPrintsWholeCellsOnRequest() {
+        String sql = "SELECT repeat('x', 200)";
+
+        assertThat(done(Waggle.spark("local[1]", "rollouts", run, "--width", "0", sql)))
+                .contains("x".repeat(200));
+    }
+
+    @Test
     void aQueryThatIsWrongIsRefused() {
         Waggle.Outcome wrong = Waggle.spark("local[1]", "rollouts", run, "SELECT nothing FROM rollouts");
 

@@ -25,16 +25,15 @@ import scala.Console;
             "Queries the rollouts of a run with Spark SQL.",
             "The table rollouts has one row per completion; rollout_pairs has one per pair",
             "of completions of a problem, turns one per turn of an episode, and outputs one",
-            "per image. Without SQL, prints the schema. Example:"
+            "per image. Without SQL, prints the schema."
         },
         footer = {
             "",
+            "Example:",
             "  waggle rollouts runs/arithmetic-grpo \\",
             "    \"SELECT step, avg(reward) FROM rollouts GROUP BY step ORDER BY step\""
         })
 final class RolloutsCommand implements Callable<Integer> {
-    private static final int WIDTH = 60;
-
     @Mixin
     private SparkOptions spark = new SparkOptions();
 
@@ -56,6 +55,13 @@ final class RolloutsCommand implements Callable<Integer> {
             description = "Maximum number of rows to print (default: ${DEFAULT-VALUE}).")
     private int limit;
 
+    @Option(
+            names = "--width",
+            paramLabel = "N",
+            defaultValue = "60",
+            description = "Maximum characters per cell; 0 prints whole values (default: ${DEFAULT-VALUE}).")
+    private int width;
+
     @Override
     public Integer call() {
         String table = new RunFolders(spark.storage()).rollouts(run);
@@ -68,7 +74,7 @@ final class RolloutsCommand implements Callable<Integer> {
             Dataset<Row> found = session.sql(sql);
             // Scala writes to the stream that standard output was when it first wrote.
             return Console.withOut(System.out, () -> {
-                found.show(limit, WIDTH);
+                found.show(limit, width);
                 return 0;
             });
         } catch (Exception e) {

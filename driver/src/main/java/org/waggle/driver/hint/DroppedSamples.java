@@ -10,7 +10,7 @@ record DroppedSamples() implements Hint {
         return dropped > 0
                 ? Optional.of(
                         ("%.0f completions are skipped because a reward failed or none applied; for details, run: waggle"
-                                        + " rollouts RUN \"SELECT extra['reward_failure'] FROM rollouts WHERE isnan(reward)\"")
+                                        + " rollouts RUN --width 0 \"SELECT extra['reward_failure'] FROM rollouts WHERE isnan(reward)\"")
                                 .formatted(dropped))
                 : Optional.empty();
     }

@@ -58,7 +58,7 @@ class HintsTest {
         assertThat(next(2, Map.of("reward/dropped", 3.0)))
                 .containsExactly(
                         "3 completions are skipped because a reward failed or none applied; for details, run: waggle"
-                                + " rollouts RUN \"SELECT extra['reward_failure'] FROM rollouts WHERE isnan(reward)\"");
+                                + " rollouts RUN --width 0 \"SELECT extra['reward_failure'] FROM rollouts WHERE isnan(reward)\"");
         assertThat(next(3, Map.of("reward/dropped", 5.0))).isEmpty();
     }
 
