@@ -1,6 +1,6 @@
 # Iterative DPO with rejected completions from the current policy, or also from the initial one (arXiv:2508.06026). Each
-# of 12 rounds samples 7 completions for the same 128 prompts and makes 6 updates. A fixed reward model stands in for the
-# policy's own grades, and there is no look-ahead copy. The metric is the gold reward.
+# of 12 rounds samples 7 completions for the same 128 prompts and makes 6 updates. A fixed reward model stands in for
+# the policy's own grades, and there is no look-ahead copy. The metric is the gold reward.
 #
 #   ./waggle compare recipes/arms/temporal-self-rewarding.yaml
 name: temporal-self-rewarding-arms

@@ -9,7 +9,8 @@ columns: [reward/mean, frac_reward_zero_std, entropy]
 arms:
   - name: all-or-nothing
     recipe: ../testbeds/tool-calls.yaml
-    set: ["phases.rl.rewards={calls: {type: tool-calls, partial-credit: false, first-form-share: 0, last-form-share: 0}}"]
+    set:
+      - "phases.rl.rewards={calls: {type: tool-calls, partial-credit: false, first-form-share: 0, last-form-share: 0}}"
   - name: parts
     recipe: ../testbeds/tool-calls.yaml
     set: ["phases.rl.rewards={calls: {type: tool-calls, first-form-share: 0.142857}}"]

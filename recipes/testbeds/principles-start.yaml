@@ -26,7 +26,8 @@ task:
       FROM drawn),
     judged AS (
       SELECT *, concat('Reply 1:\n', a, '\n\nReply 2:\n', b) AS replies, chr(97 + k) AS principle,
-        substr(a, k + 1, 1) || substr(b, k + 1, 1) AS evidence, concat(getbit(bits, k), ', ', getbit(bits, 4 + k)) AS grades
+        substr(a, k + 1, 1) || substr(b, k + 1, 1) AS evidence,
+        concat(getbit(bits, k), ', ', getbit(bits, 4 + k)) AS grades
       FROM pairs)
     SELECT concat(problem, replies, '?') AS prompt, concat(principle, evidence, '\n', grades) AS completion
     FROM judged WHERE format < 3

@@ -47,7 +47,8 @@ phases:
       votes:
         type: process-judge
         judge: &judge {type: judge, model: verifier, question: "?", prompt: "{prompt}{completion}{question}",
-          shows-answer: false, separator: " ", votes: 16, sampling: {temperature: 1, max-tokens: 76}, precision: float32}
+          shows-answer: false, separator: " ", votes: 16,
+          sampling: {temperature: 1, max-tokens: 76}, precision: float32}
   - {type: judge-sft, model: prm, steps: 24, batch-size: 16, evaluate-every: 0,
       optimizer: {learning-rate: 1e-3, beta2: 0.95, schedule: {shape: linear, warm-up: 3}}}
   - type: grpo

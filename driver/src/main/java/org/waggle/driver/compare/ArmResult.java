@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.phase.StepMetrics;
 
 /**
  * What one run of an arm measured.
@@ -55,10 +57,20 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
                 if (phases && line.phase().equals(warmUp)) {
                     points.clear();
                 }
-                points.add(new Point(soFar, line.number(metric).getAsDouble()));
+                points.add(new Point(soFar, value(lines, line, metric)));
             }
         }
         return points;
+    }
+
+    /** The steps of a score phase are equal batches of one evaluation, so each reports the mean of all. */
+    private static double value(List<MetricsLine> lines, MetricsLine line, String metric) {
+        Stream<MetricsLine> batches = metric.startsWith(StepMetrics.PAIR_ACCURACY)
+                ? lines.stream().filter(other -> other.phase().equals(line.phase()))
+                : Stream.of(line);
+        return batches.flatMapToDouble(batch -> batch.number(metric).stream())
+                .average()
+                .orElseThrow();
     }
 
     /** Mean of a number over the last ten steps that have it; NaN if none has. */

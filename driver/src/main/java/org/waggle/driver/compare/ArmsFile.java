@@ -1,7 +1,6 @@
 package org.waggle.driver.compare;
 
 import java.util.List;
-import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.driver.phase.StepMetrics;
@@ -46,13 +45,6 @@ public record ArmsFile(
 
     /** The metric's name in {@code metrics.jsonl}. */
     public String metricName() {
-        return pairReward().isPresent() ? metric : "eval/" + metric;
-    }
-
-    /** Returns the reward whose accuracy on preference pairs is compared; empty for an evaluator's metric. */
-    public Optional<String> pairReward() {
-        return metric.startsWith(StepMetrics.PAIR_ACCURACY)
-                ? Optional.of(metric.substring(StepMetrics.PAIR_ACCURACY.length()))
-                : Optional.empty();
+        return metric.startsWith(StepMetrics.PAIR_ACCURACY) ? metric : "eval/" + metric;
     }
 }

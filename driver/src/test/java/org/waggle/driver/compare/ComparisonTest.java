@@ -176,4 +176,14 @@ class ComparisonTest {
         Map<String, Double> numbers = Double.isNaN(accuracy) ? Map.of() : Map.of("eval/held-out/pass@1", accuracy);
         return new MetricsLine(step, phase, "policy", step, numbers, List.of());
     }
+
+    @Test
+    void pairAccuracyIsTheMeanOverAllStepsOfTheScorePhase() {
+        String metric = "pair_accuracy/rm";
+        List<MetricsLine> lines = List.of(
+                new MetricsLine(1, "score", "policy", 0, Map.of(metric, 0.5), List.of()),
+                new MetricsLine(2, "score", "policy", 0, Map.of(metric, 1.0), List.of()));
+
+        assertThat(ArmResult.curve(lines, metric, line -> 0)).containsOnly(new Point(0, 0.75));
+    }
 }

@@ -127,7 +127,9 @@ public final class Models {
                 throw RunException.input(
                         "Invalid phases.%s: %s (must name another model: phase %s trains %s)",
                         phase.name(),
-                        writes ? "trains a reward model" : "trains a language model",
+                        writes
+                                ? "trains a reward model"
+                                : "%s a language model".formatted(phase.trains() ? "trains" : "needs"),
                         first.name(),
                         writes ? "a language model" : "a reward model");
             }
