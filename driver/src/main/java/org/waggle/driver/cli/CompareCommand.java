@@ -135,7 +135,7 @@ final class CompareCommand implements Callable<Integer> {
     private static List<String> measured(Recipe recipe) {
         Stream<String> ofPairs = recipe.phases().stream()
                 .filter(phase -> !phase.trains() && phase.sampling().isEmpty())
-                .flatMap(phase -> (phase.rewards().isEmpty() ? recipe.rewards() : phase.rewards()).keySet().stream())
+                .flatMap(phase -> recipe.of(phase).rewards().keySet().stream())
                 .map(reward -> StepMetrics.PAIR_ACCURACY + reward);
         return Stream.concat(recipe.measured().stream(), ofPairs).distinct().toList();
     }

@@ -212,12 +212,6 @@ public record JudgeReward(
         return verdict instanceof VerdictForm.YesNo ? Kind.LEARNED_VERDICT : Kind.LEARNED_SCORE;
     }
 
-    /** Each request has its own timeout and retries, which a limit for the whole group would cut short. */
-    @Override
-    public boolean hasTimeLimit() {
-        return false;
-    }
-
     @Override
     public int concurrentGroups() {
         return server.isEmpty() ? 1 : concurrency;

@@ -27,7 +27,10 @@ public interface ModelJudge extends Reward {
         return Kind.LEARNED_SCORE;
     }
 
-    /** A model's time grows with the tokens that it reads, and its first call also loads it. */
+    /**
+     * A local model's time grows with the tokens that it reads, and its first call also loads it. A request to a server
+     * has its own timeout and retries, which a limit for the whole group would cut short.
+     */
     @Override
     default boolean hasTimeLimit() {
         return false;
