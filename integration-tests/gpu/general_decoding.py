@@ -54,7 +54,8 @@ def entropies(dtype: torch.dtype, to_device: Callable[[Tensor], Tensor]) -> Tens
     """Makes each call of a decoding session once, and returns the entropies [ROWS] of its step."""
     weights = {name: to_device(weight.to(dtype)) for name, weight in random_weights().items()}
     settings = {key: torch.tensor(values, dtype=torch.float64) for key, values in SETTINGS.items()}
-    model = (weights, settings, to_device(torch.empty(0)))
+    extras = {"dtype": to_device(torch.empty(0, dtype=dtype))}
+    model = (network_api.decoding_model(weights, extras, settings, {}), to_device(torch.empty(0)))
     sampling = (to_device(torch.empty(0).long()), torch.tensor([VOCABULARY, -1.0, 0.0]), 1.0, False, False)
     out = torch.empty(4, ROWS)
     with torch.no_grad(), Simulated():

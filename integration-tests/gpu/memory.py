@@ -4,12 +4,14 @@
 Needs PyTorch but no GPU. The micro-batches and the plan come from ./waggle, which builds itself on first use.
 Prints a line of JSON for each shape and mix of lengths, and exits with 1 if a peak exceeds its plan.
 peak_gib and planned_gib cover training and scoring, without weights and gradients.
+total_gib and planned_total_gib include those on the device. With --gpu-gib, total_gib must leave a tenth of the GPU free.
 """
 
 import argparse
 import importlib.util
 import itertools
 import json
+import math
 import os
 import random
 import re
@@ -92,6 +94,9 @@ def workloads(given: argparse.Namespace) -> Iterator[tuple[dict[str, str], dict[
             workload = {
                 "config": json.dumps(config),
                 "loraRank": given.lora,
+                "quantization": given.quantization,
+                "offload": given.offload,
+                "gpuBytes": given.gpu_gib * 2**30 if given.gpu_gib else sys.maxsize,
                 "precision": given.precision,
                 "activations": "recomputed" if given.gradient_checkpointing else "kept",
                 "microBatchTokens": given.micro_batch_tokens,
@@ -107,18 +112,27 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--shape", type=configs, default="qwen2.5-0.5b", help="model folders, or among " + ", ".join(SHAPES))
     parser.add_argument("--layers", type=positive, help="replaces the number of layers, to count faster")
     parser.add_argument("--lora", type=positive, nargs="?", const=16, default=0, metavar="RANK", help="on all linear layers")
+    parser.add_argument("--quantization", choices=["none", "nf4"], default="none", help="of the base model; needs --lora")
+    parser.add_argument("--gpu-gib", type=positive, help="GPU to fit; by default, one sequence then fills a micro-batch")
     parser.add_argument("--prompt", type=positive, default=50, help="tokens of the shared prompt")
-    parser.add_argument("--completions", type=completions, default="1x512,159x40", metavar="COUNTxLENGTH,…")
+    parser.add_argument("--completions", type=completions, help="default: 1x512,159x40", metavar="COUNTxLENGTH,…")
     parser.add_argument("--groups", type=positive, default=1, help="prompts, each with these completions")
     parser.add_argument("--sweep", type=positive, metavar="N", help="counts N mixes instead: 7 extreme ones, then random ones")
     parser.add_argument("--seed", type=int, default=0, help="of the first random mix")
     engine = parser.add_argument_group("engine settings, with a recipe's defaults on a GPU")
     engine.add_argument("--gradient-checkpointing", action=argparse.BooleanOptionalAction, default=True)
+    engine.add_argument("--offload", choices=["auto", "none", "activations", "base"], default="auto")
     engine.add_argument("--precision", choices=["bfloat16", "float32"], default="bfloat16")
     engine.add_argument("--micro-batch-tokens", type=positive, default=8192)
     engine.add_argument("--head-chunk-tokens", type=positive, default=1024)
     engine.add_argument("--slots", type=positive, default=256)
     given = parser.parse_args()
+    if not given.lora and (given.quantization == "nf4" or given.offload == "base"):
+        parser.error("--quantization nf4 and --offload base need --lora")
+    if given.offload in ("activations", "base") and not given.gradient_checkpointing:
+        parser.error("--offload needs gradient checkpointing")
+    if given.completions is None:
+        given.completions = [given.micro_batch_tokens - given.prompt] if given.gpu_gib else completions("1x512,159x40")
     if importlib.util.find_spec("torch") is None:
         parser.exit(2, f"Cannot import PyTorch in {sys.executable}: run `pip install torch` (a CPU build is enough)\n")
     return given
@@ -137,6 +151,7 @@ def main() -> int:
         result = count(json.loads(plan), given.precision, given.gradient_checkpointing)
         print(json.dumps(label | result), flush=True)
         exceeded |= any(result.get(f"{kind}peak_gib", 0) > result.get(f"{kind}planned_gib", 0) for kind in ("", "decoding_"))
+        exceeded |= result["total_gib"] > min(result["planned_total_gib"], 0.9 * (given.gpu_gib or math.inf))
     return int(exceeded)
 
 

@@ -19,7 +19,6 @@ import engine  # before the script's own files
 import api
 import decoding
 from attention import unpack_runs
-from model import decoder
 from sampling import Sampling
 
 STEP = script(api.step)
@@ -45,16 +44,19 @@ def milliseconds(call: Callable[[], Any], device: str, rounds: int = 10) -> floa
     return 1e3 * sorted(times[3:])[rounds // 2]
 
 
+def decoder(model: engine.Model) -> Any:
+    return api.decoding_model(model.weights, {}, model.frequencies, model.numbers, {}, 1e-5)
+
+
 def drawn(model: engine.Model, cache: Tensor, last: Tensor, position: int) -> Tensor:
     """One step as Java asks for it; [4, rows]."""
     rows, device = last.size(0), last.device
     out = torch.empty(4, rows)
     none = torch.empty(0, dtype=torch.int64, device=device)
     filters = torch.tensor([float(model.shape.vocabulary), -1.0, 0.0])
-    weights = api.decoding_weights(model.weights, model.numbers, False)
     fed = engine.feed(model.shape.vocabulary, rows, position)
     used = 32 * (position // 32 + 1)
-    named = (cache, last, weights, model.frequencies, model.numbers, 1e-5)
+    named = (cache, last, decoder(model))
     STEP(*named, True, used, engine.NO_RUNS, False, none, filters, 1.0, False, False, fed, out, none)
     return out
 
@@ -65,8 +67,8 @@ def gradient(model: engine.Model, batch: engine.Batch, sums: list[Tensor]) -> Te
     given = (batch.plan, batch.sizes, batch.selected)
     out = torch.empty(2, batch.selected.size(1))
     with torch.enable_grad():
-        saved = FORWARD(*given, model.weights, model.frequencies, model.numbers, reals, out)
-        BACKWARD(saved, *given, batch.dscores(), model.weights, sums, model.frequencies, model.numbers, reals)
+        saved = FORWARD(*given, model.weights, {}, model.frequencies, model.numbers, reals, out)
+        BACKWARD(saved, *given, batch.dscores(), model.weights, {}, sums, model.frequencies, model.numbers, reals)
     return out
 
 
@@ -117,8 +119,7 @@ def decode(name: str, rows: int, places: int, device: str) -> None:
     spent = milliseconds(lambda: drawn(model, cache, last, position), device)
     text = f"decode {name}, {rows} rows, {position} of {places} places: {spent:.2f} ms, {1e3 * rows / spent:,.0f} tokens/s"
     if device != "cpu":
-        weights = api.decoding_weights(model.weights, model.numbers, False)
-        named = decoder(weights, model.frequencies, model.numbers, 1e-5)
+        named = decoder(model)
         none = torch.empty(0, dtype=torch.int64, device=device)
         how = Sampling(none, torch.tensor([float(model.shape.vocabulary), -1.0, 0.0]), 1.0, False, False)
         fed = engine.feed(model.shape.vocabulary, rows, position).to(device)

@@ -9,6 +9,7 @@
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><scope>provided</scope></dependency>

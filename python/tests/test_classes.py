@@ -142,6 +142,19 @@ def test_a_peft_config_keeps_pefts_defaults():
     assert trainer.getOrDefault("lora") == {"rank": 8, "alpha": 8}
 
 
+def test_a_bitsandbytes_config_must_be_nf4():
+    from transformers import BitsAndBytesConfig
+
+    nf4 = {"load_in_4bit": True, "bnb_4bit_quant_type": "nf4"}
+    with pytest.warns(UserWarning, match="double_quant has no effect"):
+        trainer = waggle.Sft(quantization_config=BitsAndBytesConfig(**nf4, bnb_4bit_use_double_quant=True))
+    assert trainer.getOrDefault("quantization") == "nf4"
+    with pytest.raises(waggle.Error, match='bnb_4bit_quant_type="nf4"'):
+        waggle.Sft(quantization_config=BitsAndBytesConfig(load_in_4bit=True))
+    with pytest.raises(waggle.Error, match="llm_int8_skip_modules"):
+        waggle.Sft(quantization_config=nf4 | {"llm_int8_skip_modules": ["mlp"]})
+
+
 def test_rewards_get_unique_names_and_a_hub_id_is_a_reward_model(tmp_path):
     rewards = channels([lambda **_: [], lambda **_: [], "math", "my/own.py", "org/rm-0.5B"], tmp_path)
     assert list(rewards) == ["lambda", "lambda-2", "math", "own", "rm-0-5B"]

@@ -92,11 +92,26 @@ def test_repeated_prompts_get_a_hint_once_they_are_sampled(spark, base):
         ({"top_k": 2**40}, "must fit in 32 bits"),
         ({"n": "two"}, 'param "n"'),
         ({"precision": "fp8"}, "must be float32 or bfloat16"),
+        ({"quantization": "awq"}, "must be nf4, none or auto"),
     ],
 )
 def test_a_limit_is_an_error_of_the_call(base, keys, message):
     with pytest.raises(waggle.Error, match=message):
         base.transform(ROWS, **keys)
+
+
+def test_a_qlora_model_scores_on_its_quantized_base(spark, tmp_path):
+    def score(model, **keys):
+        return model.score(ROWS[:1], **keys).first().score
+
+    trainer = waggle.Sft(MODEL, lora=2, quantization="nf4", max_steps=1, batch_size=4, bf16=False, output_dir=tmp_path / "run")
+    model = trainer.fit(ROWS)
+    model.save(tmp_path / "merged")
+
+    trained = pytest.approx(score(model), abs=1e-4)
+    assert score(waggle.Model.load(tmp_path / "merged")) == trained != score(model, quantization="none")
+    with pytest.raises(waggle.Error, match="round the adapter away"):
+        model.setParams(quantization="nf4").save(tmp_path / "again")
 
 
 def test_a_pickle_of_an_earlier_release_gets_the_new_params(base):

@@ -71,6 +71,37 @@ def test_a_saved_pipeline_trains_with_its_keywords_and_functions(fitted):
     assert json.loads(next(Path(model.path).rglob("adapter_config.json")).read_text())["r"] == 2
 
 
+def stored_dtypes(folder):
+    (file,) = folder.glob("*.safetensors")
+    content = file.read_bytes()
+    header = json.loads(content[8 : 8 + int.from_bytes(content[:8], "little")])
+    return file.stem, {tensor["dtype"] for name, tensor in header.items() if name != "__metadata__"}
+
+
+def test_save_takes_a_dtype_or_writes_the_adapter_alone(fitted, tmp_path):
+    fitted.stages[0].save(tmp_path / "adapter", adapter_only=True)
+    assert stored_dtypes(tmp_path / "adapter") == ("adapter_model", {"F32"})
+
+    waggle.Model.load(tmp_path / "adapter").save(tmp_path / "merged")
+    assert stored_dtypes(tmp_path / "merged") == ("model", {"F32"})
+
+    template = tmp_path / "merged" / "additional_chat_templates" / "short.jinja"
+    template.parent.mkdir()
+    template.write_text("{{ messages[-1].content }}")
+    waggle.Model.load(tmp_path / "merged").write().overwrite().save(tmp_path / "merged", dtype="bfloat16")
+    assert stored_dtypes(tmp_path / "merged") == ("model", {"BF16"})
+    assert template.is_file()
+
+    config = tmp_path / "adapter" / "adapter_config.json"
+    config.write_text(json.dumps(json.loads(config.read_text()) | {"base_model_name_or_path": str(tmp_path / "merged")}))
+    with pytest.raises(waggle.Error, match="overwriting would delete its base model"):
+        waggle.Model.load(tmp_path / "adapter").write().overwrite().save(tmp_path / "merged", adapter_only=True)
+
+    adapted = waggle.Model.load(tmp_path / "adapter")
+    adapted.write().overwrite().save(tmp_path / "merged")
+    assert adapted.path.endswith("merged")
+
+
 def test_a_saved_model_is_a_hugging_face_folder_with_its_params(fitted, chats, tmp_path):
     path, prompts = tmp_path / "model", chats.select("prompt")
     rows = fitted.transform(prompts).collect()

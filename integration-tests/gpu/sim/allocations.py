@@ -65,6 +65,8 @@ def on_meta(func: Any, args: Any, kwargs: dict[str, Any], inputs: list[Tensor]) 
     if func is torch.ops.aten.copy_.default:
         return args[0]
     if func is torch.ops.aten._to_copy.default and kwargs.get("device") == torch.device("cpu"):
+        if args[0].is_floating_point():
+            return on_host(args[0].shape, args[0].dtype)
         # Only a router's choices are read back. One expert for all tokens has the largest temporaries.
         return torch.zeros(args[0].shape, dtype=args[0].dtype)
     if any(not x.is_meta and x.dim() > 0 for x in inputs):
@@ -79,6 +81,11 @@ def on_meta(func: Any, args: Any, kwargs: dict[str, Any], inputs: list[Tensor]) 
         return kwargs.get("out", args[0])
     size, strides, dtype = RESULTS[key]
     return torch.empty_strided(size, strides, dtype=dtype, device="meta")
+
+
+def on_host(size: Any, dtype: torch.dtype) -> Tensor:
+    """Returns an offloaded tensor. It takes no memory until it is uploaded."""
+    return torch.zeros([], dtype=dtype).expand(size)
 
 
 def signature(value: Any) -> Any:

@@ -2,6 +2,7 @@
 
 It counts, below every operator that libtorch knows, what a GPU would be asked: kernels, and waits of the processor for them.
 An operator that computes counts as one kernel. A tensor on the wrong device is an error, as on a real one.
+So is a wait or a transfer during graph capture.
 """
 
 from __future__ import annotations
@@ -24,6 +25,9 @@ FREE = set(
     unfold unsqueeze view view_as""".split()
 )
 
+# The processor must read the size of their results.
+DATA_DEPENDENT = {"_unique2", "bincount", "masked_select", "nonzero", "unique_consecutive", "unique_dim"}
+
 
 @dataclass
 class Asked:
@@ -31,6 +35,12 @@ class Asked:
 
     kernels: collections.Counter[str] = field(default_factory=collections.Counter)
     waits: collections.Counter[str] = field(default_factory=collections.Counter)
+    capturing: bool = False  # whether a CUDA graph is being recorded
+
+    def wait(self, reason: str) -> None:
+        if self.capturing:
+            raise RuntimeError(f"{reason}: not permitted during graph capture")
+        self.waits[reason] += 1
 
     def clear(self) -> None:
         self.kernels.clear()
@@ -68,6 +78,8 @@ class OnDevice(torch.Tensor):
     def __torch_function__(cls, func: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
         if func is torch.Tensor.__getitem__:
             return part(*args)
+        if func is torch.Tensor.__setitem__:
+            return assign(*args)
         if func is torch.Tensor.copy_:
             return torch.ops.aten.copy_(*args, **(kwargs or {}))
         return super().__torch_function__(func, types, args, kwargs or {})
@@ -83,6 +95,11 @@ def part(x: torch.Tensor, index: Any) -> torch.Tensor:
         else:
             x = x.select(dimension, each)
     return x
+
+
+def assign(x: torch.Tensor, index: Any, value: Any) -> None:
+    """x[index] = value as TorchScript compiles it: unlike in Python, a number is first made a tensor on the CPU."""
+    torch.ops.aten.copy_(part(x, index), value if isinstance(value, torch.Tensor) else torch.tensor(value, dtype=x.dtype))
 
 
 class Simulated(TorchDispatchMode):
@@ -101,14 +118,17 @@ def computed(func: Any, args: Any, kwargs: dict[str, Any]) -> Any:
     to_cpu = asked_for is not None and not to_device
     local = dict(kwargs, device=torch.device("cpu")) if asked_for is not None else kwargs
     out = func(*tree_map(values, args), **tree_map(values, local))
+    if there and name in DATA_DEPENDENT:
+        ASKED.wait("size of a result")
     if name == "_local_scalar_dense":
-        ASKED.waits["number of a tensor"] += len(there)
+        if there:
+            ASKED.wait("number of a tensor")
         return out
     copies = name in ("_to_copy", "copy_")
     if copies and 0 < len(there) < len(tensors) or there and to_cpu or to_device and tensors and not there:
         down = to_cpu or name == "copy_" and not isinstance(args[0], OnDevice)
-        if down or not (kwargs.get("non_blocking") or name == "copy_" and len(args) > 2 and args[2]):
-            ASKED.waits["copy to the CPU" if down else "copy to the device"] += 1
+        if down or ASKED.capturing or not (kwargs.get("non_blocking") or name == "copy_" and len(args) > 2 and args[2]):
+            ASKED.wait("copy to the CPU" if down else "copy to the device")
     else:
         mixed = [x for x in tensors if not isinstance(x, OnDevice) and x.dim() > 0]
         if there and mixed:

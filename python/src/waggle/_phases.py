@@ -36,6 +36,7 @@ class LabelledPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        quantization: str | None = None,
         lr_scheduler_type: str | None = None,
         warmup_steps: int | None = None,
         weight_decay: float | None = None,
@@ -58,6 +59,7 @@ class LabelledPhase(Method):
         optimizer: Component | None = None,
         task: Component | None = None,
         peft_config: object = None,
+        quantization_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -76,6 +78,7 @@ class LabelledPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
             warmup_steps: Updates of linear warmup.
             weight_decay: AdamW's weight decay.
@@ -98,6 +101,7 @@ class LabelledPhase(Method):
             optimizer: Optimizer and learning rate settings.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
+            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -128,6 +132,7 @@ class PairsPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        quantization: str | None = None,
         beta: float | None = None,
         lr_scheduler_type: str | None = None,
         warmup_steps: int | None = None,
@@ -153,6 +158,7 @@ class PairsPhase(Method):
         optimizer: Component | None = None,
         task: Component | None = None,
         peft_config: object = None,
+        quantization_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -171,6 +177,7 @@ class PairsPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             beta: KL coefficient, or the beta of a preference loss.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
             warmup_steps: Updates of linear warmup.
@@ -195,6 +202,7 @@ class PairsPhase(Method):
             optimizer: Optimizer and learning rate settings.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
+            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -237,6 +245,7 @@ class RlPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        quantization: str | None = None,
         temperature: float | None = None,
         top_p: float | None = None,
         top_k: int | None = None,
@@ -284,6 +293,7 @@ class RlPhase(Method):
         environment: str | Mapping[str, Any] | None = None,
         max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
+        quantization_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -303,6 +313,7 @@ class RlPhase(Method):
             num_generations: Completions per prompt.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             temperature: Sampling temperature.
             top_p: Nucleus sampling threshold; 1 disables it.
             top_k: Sample from the k most likely tokens; 0 disables it.
@@ -351,6 +362,7 @@ class RlPhase(Method):
             environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
+            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -380,6 +392,7 @@ class SftPhase(Method):
         max_completion_length: int | None = None,
         max_tokens: int | None = None,
         lora: bool | int | Mapping[str, Any] | None = None,
+        quantization: str | None = None,
         lr_scheduler_type: str | None = None,
         warmup_steps: int | None = None,
         weight_decay: float | None = None,
@@ -407,6 +420,7 @@ class SftPhase(Method):
         environment: str | Mapping[str, Any] | None = None,
         max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
+        quantization_config: object = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -425,6 +439,7 @@ class SftPhase(Method):
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
+            quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
             warmup_steps: Updates of linear warmup.
             weight_decay: AdamW's weight decay.
@@ -451,6 +466,7 @@ class SftPhase(Method):
             environment: An environment's type or keys; "gym" makes environment_factory a Gymnasium-style one.
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
+            quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.

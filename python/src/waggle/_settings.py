@@ -17,6 +17,7 @@ class CommonSettings:
     max_completion_length = param("max_completion_length", "Maximum completion length in tokens, in training and evaluation.")
     max_tokens = alias("max_completion_length")
     lora = param("lora", "Train a LoRA adapter, of rank 16 by default.")
+    quantization = param("quantization", "Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.")
     temperature = param("temperature", "Sampling temperature.")
     top_p = param("top_p", "Nucleus sampling threshold; 1 disables it.")
     top_k = param("top_k", "Sample from the k most likely tokens; 0 disables it.")

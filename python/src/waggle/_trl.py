@@ -37,7 +37,8 @@ _POINTERS = {
     "(reward_)?processing_class(es)?|tokenizer": "the model's own tokenizer is used",
     "use_vllm|vllm_.*": "generation is built in and runs on the executors",
     "deepspeed|fsdp.*|ddp_.*|use_cpu|dataloader_.*|dataset_num_proc": "Spark's settings decide devices and parallelism",
-    "fp16|model_init_kwargs|quantization_config": "models compute in bfloat16, or in float32 with bf16=False",
+    "fp16|model_init_kwargs": "models compute in bfloat16, or in float32 with bf16=False",
+    "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" and lora=True',
     "optim|optimizers": "the optimizer is AdamW; see learning_rate, weight_decay and adam_beta1",
     "logging_.*|log_.*|callbacks": "every step is logged; see model.metrics, model.rollouts and report_to",
     "(save|eval)_strategy": "set save_steps or eval_steps",
@@ -79,6 +80,26 @@ def lora(value: Any) -> Any:
     if unsupported := sorted(keys.keys() - {"type", *_LORA_KEYS.values()}):
         raise ArgumentError(f"Unsupported LoRA options: {', '.join(unsupported)} (supported: {', '.join(_LORA_KEYS)})")
     return keys
+
+
+def quantization(value: Any) -> str:
+    """Converts a transformers.BitsAndBytesConfig, or a dict with its names, to "nf4". A name stays."""
+    if isinstance(value, str):
+        return value
+    keys = value.to_dict() if hasattr(value, "to_dict") else value
+    if not (isinstance(keys, Mapping) and keys.get("load_in_4bit") and keys.get("bnb_4bit_quant_type") == "nf4"):
+        raise ArgumentError(
+            f'Invalid quantization: a {type(value).__name__} (must be "nf4", "none", or a BitsAndBytesConfig with'
+            ' load_in_4bit=True and bnb_4bit_quant_type="nf4")'
+        )
+    if set(keys.get("llm_int8_skip_modules") or ()) - {"lm_head"}:
+        raise ArgumentError(
+            "Unsupported quantization option: llm_int8_skip_modules (quantize the model with transformers, and train the"
+            " folder that save_pretrained writes)"
+        )
+    if keys.get("bnb_4bit_use_double_quant"):
+        warnings.warn("bnb_4bit_use_double_quant has no effect: Waggle keeps the scales in float32", stacklevel=2)
+    return "nf4"
 
 
 def _fields(config: Any) -> dict[str, Any]:

@@ -97,6 +97,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     max_tool_calling_iterations = param("max_tool_calling_iterations", "Turns whose tool calls are run.")
     lora = param("lora", CommonSettings.lora.doc, _trl.lora)
     peft_config = alias("lora")
+    quantization = param("quantization", CommonSettings.quantization.doc, _trl.quantization)
+    quantization_config = alias("quantization")
     recipe_settings = param("recipe_settings", "Other recipe values by path.", _settings)
     phase_keys = param("phase_keys", "Keys of the phase that have no Param, such as those of a plugin.")
     output_dir = param("output_dir", "The run folder; a number is appended if it already holds a run.")

@@ -50,6 +50,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     seedCol = param("seedCol", "A column whose value is part of a row's seed; empty for none.", TypeConverters.toString)
     n = param("n", "Completions of each row, each in a row of its own.", TypeConverters.toInt)
     precision = param("precision", "float32 or bfloat16; empty for that of training, else float32.", _dtype_name)
+    quantization = param("quantization", "nf4, none, or auto for that of training or of the folder.", TypeConverters.toString)
 
     def __init__(self, path: PathLike) -> None:
         """Opens a run's latest checkpoint, a saved model, a folder in Hugging Face layout, or a Hub id."""
@@ -148,6 +149,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         seed_column: str | None = None,
         n: int | None = None,
         precision: str | None = None,
+        quantization: str | None = None,
         sampler: Sampler | None = None,
         reward: object = None,
         labels: Sequence[str] | None = None,
@@ -178,6 +180,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             n: Completions of each row. Each gets a row of its own, numbered from 0 in a column ending in _sample. Above 1,
                 the default temperature is 1.
             precision: "float32" or "bfloat16"; by default that of training, and float32 for any other model.
+            quantization: "nf4" or "none" for the base model; by default that of training, or of the model's folder.
             sampler: A sampler's name or keys, such as {"type": "best-of-n", "n": 8}. Its default temperature is 1.
             reward: What the sampler optimizes, as for training: a function, a reward model, a name, keys, or a list of these.
             labels: The only completions allowed. Without a sampler, beam search finds the most likely one.
@@ -217,6 +220,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
                 seedCol=seed_column,
                 n=n,
                 precision=precision,
+                quantization=quantization,
             )
 
     def score(
@@ -227,11 +231,12 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
         score: str = "score",
         *,
         precision: str | None = None,
+        quantization: str | None = None,
     ) -> DataFrame:
         """Adds the log-probability of each row's completion, and a column ending in _reason that explains a missing one.
 
         Args:
-            table, question, precision: As for `transform`.
+            table, question, precision, quantization: As for `transform`.
             reply: The column of completions; by default "answer", else the one that SFT would train on. Of a column of
                 whole conversations, the final assistant turn is scored.
             score: The new column.
@@ -241,7 +246,9 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             opened = self.open(rows.sparkSession)
             with translated():
                 reply = opened.reply(rows._jdf, self._input(question))
-        return self._transform(rows, None, "", inputCol=question, replyCol=reply, outputCol=score, precision=precision)
+        return self._transform(
+            rows, None, "", inputCol=question, replyCol=reply, outputCol=score, precision=precision, quantization=quantization
+        )
 
     def _input(self, question: str | None) -> str:
         """Returns the prompt column if the caller has named one."""
@@ -298,9 +305,16 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             copy._java = self._java.copy(self._java.paramMap())
         return copy
 
-    def save(self, path: PathLike) -> None:
-        """Writes a new folder in Hugging Face layout, with the Params. `write().overwrite().save` replaces a folder."""
-        self.write().save(path)
+    def save(self, path: PathLike, *, dtype: object = None, adapter_only: bool = False) -> None:
+        """Writes a new folder in Hugging Face layout, with the Params. `write().overwrite().save` replaces a folder.
+
+        Args:
+            path: The folder.
+            dtype: "float32", "bfloat16", "float16", one of these as a torch.dtype, or "base" for that of the model that
+                training started from. By default float32, but a model that `save` wrote is copied as it is.
+            adapter_only: Writes the LoRA adapter in PEFT's format instead of merging it into its base model.
+        """
+        self.write().save(path, dtype=dtype, adapter_only=adapter_only)
 
     def write(self) -> _Writer:
         """Returns a writer, which can also overwrite the folder that the model was loaded from."""
@@ -371,9 +385,13 @@ class _Writer(JavaMLWriter):
         self.shouldOverwrite = True
         return self
 
-    def save(self, path: PathLike) -> None:
+    def save(self, path: PathLike, *, dtype: object = None, adapter_only: bool = False) -> None:
         target = _model_paths.target(path)
         self.option("layout", "huggingface")
+        if dtype is not None:
+            self.option("dtype", _dtype_name(dtype))
+        if adapter_only:
+            self.option("adapterOnly", str(adapter_only))
         with translated():
             if self.shouldOverwrite:
                 self._model._keep_environment(any_session(), target)

@@ -19,6 +19,23 @@ class LowRank(NamedTuple):
     scale: float
 
 
+def joined_factors(adapter: Tensor, cuts: Tensor, joins: Tensor, scale: float, to: torch.dtype) -> List[Tensor]:
+    """A and B of each adapted matrix, as in Factors. Fused projections stack their As, and their Bs form a block diagonal.
+
+    joins [n, 3]: for each row of cuts (see add_adapter()), its matrix's index, its first row there, and that matrix's rows.
+    """
+    a_s, bs = cut(adapter, cuts[:, 3:6]), cut(adapter, cuts[:, 6:])
+    places: List[List[int]] = joins.tolist()
+    found: List[Tensor] = []
+    for i, (index, first, rows) in enumerate(places):
+        a, b = a_s[i].to(to), torch.constant_pad_nd(bs[i] * scale, [0, 0, first, rows - first - bs[i].size(0)]).to(to)
+        if i > 0 and places[i - 1][0] == index:
+            b = torch.cat([found.pop(), b], 1)
+            a = torch.cat([found.pop(), a])
+        found.extend([a, b])
+    return found
+
+
 def add_adapter(weights: Tensor, adapter: Tensor, cuts: Tensor, transposed: Tensor, scale: float, to: torch.dtype) -> None:
     """W += scale B A, rounded to a type, whichever W is held in.
 

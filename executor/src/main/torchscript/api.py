@@ -1,23 +1,25 @@
 """What Java calls: each function here becomes a method of the script that libtorch loads (ScriptLinker).
 
 DJL passes tensors, lists of tensors and numbers. A model comes as its weights, in the order of ParameterLayout, and as
-frequencies, numbers and eps: see decoder().
+extras (operands.py), frequencies, numbers and eps: see decoder(). Decoding takes what decoding_model() returns.
 """
 
-from typing import List
+from typing import Dict, List
 
 import torch
 from torch import Tensor
 
-from adapters import add_adapter, by_matrix, replace_whole, values_gradient
+from adapters import add_adapter, by_matrix, joined_factors, replace_whole, values_gradient
 from attention import unpack, unpack_runs
-from decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, weights_for_decoding
+from decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts
+from fbgemm import pack_float16
 from fixed_cache import like_cache
 from guidance import list_candidates, sample_biased
 from head import gradient_norms, head_logits, lm_head
-from layers import linear
-from model import decoder, unpack_numbers, value_head_index
+from matrix import Matrix, product
+from model import Decoder, decoder
 from onednn import reordered
+from operands import add_copies, for_decoding, no_operands, with_scratch
 from optimizer import measure_gradient, update_shard
 from recording import begin_recording, end_recording, forget, replay
 from sampling import Sampling, filter_scores, sample
@@ -35,12 +37,23 @@ def vector(beside: Tensor, of: Tensor) -> Tensor:
     return torch.empty([int(of[0])], dtype=dtype(int(of[1])), device=beside.device)
 
 
+def map_file(file: Dict[str, Tensor]) -> Tensor:
+    """A file as a vector. The one key is its path, and the value is as in vector(). A private mapping only reads the file."""
+    path, of = list(file.items())[0]
+    return torch.from_file(path, False, int(of[0]), dtype=dtype(int(of[1])))
+
+
 def views(flat: Tensor, cuts: Tensor) -> List[Tensor]:
     return cut(flat, cuts)
 
 
 def piece(flat: Tensor, offset: int, count: int) -> Tensor:
     return flat.narrow(0, offset, count)
+
+
+def low_rank_product(a: Tensor, b: Tensor, transposed: bool) -> Tensor:
+    """Returns B A or its transpose, flattened. a [r, inputs], b [outputs, r]."""
+    return (a.t() @ b.t() if transposed else b @ a).flatten()
 
 
 def copy(to: Tensor, source: Tensor) -> None:
@@ -56,6 +69,10 @@ def zero(flat: Tensor) -> None:
     flat.zero_()
 
 
+def factors(adapter: Tensor, cuts: Tensor, joins: Tensor, scale: Tensor, like: Tensor) -> List[Tensor]:
+    return joined_factors(adapter, cuts, joins, float(scale), like.dtype)
+
+
 def adapt(weights: Tensor, adapter: Tensor, cuts: Tensor, transposed: Tensor, wholes: Tensor, scale: float, number: int) -> None:
     add_adapter(weights, adapter, cuts, transposed, scale, dtype(number))
     replace_whole(weights, adapter, wholes, dtype(number))
@@ -69,14 +86,15 @@ def forward_pass(
     sizes: Tensor,  # see PackedTokens
     selected: Tensor,  # [2, N]: tokens that predict, ids that they are to predict
     weights: List[Tensor],
+    extras: Dict[str, Tensor],
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,  # [2]: eps, temperature
     out: Tensor,  # [2 + n, N]: gets log-probabilities, entropies and the n values; see write_scores()
 ) -> List[Tensor]:
     """Returns what backward_pass() takes as saved."""
-    model = decoder(weights, frequencies, numbers, float(reals[0]))
-    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies))
+    model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
+    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies), True)
     write_scores(out, saved[-1], saved[-2])
     return saved
 
@@ -86,13 +104,16 @@ def score(
     sizes: Tensor,
     selected: Tensor,
     weights: List[Tensor],
+    extras: Dict[str, Tensor],
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,
     out: Tensor,
 ) -> None:
     """forward_pass() for its scores alone."""
-    forward_pass(plan, sizes, selected, weights, frequencies, numbers, reals, out)
+    model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
+    saved = forward(model, unpack(plan, sizes, frequencies), scored(selected, float(reals[1]), frequencies), False)
+    write_scores(out, saved[-1], saved[-2])
 
 
 def head_gradient_norms(
@@ -100,6 +121,7 @@ def head_gradient_norms(
     sizes: Tensor,
     selected: Tensor,
     weights: List[Tensor],
+    extras: Dict[str, Tensor],
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,
@@ -107,9 +129,9 @@ def head_gradient_norms(
     out: Tensor,  # [S]: gets the norms
 ) -> None:
     """How large the gradient of each sequence's log-probability is by the weights of the head."""
-    model = decoder(weights, frequencies, numbers, float(reals[0]))
+    model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
     chosen = scored(selected, float(reals[1]), frequencies)
-    saved = forward(model, unpack(plan, sizes, frequencies), chosen)
+    saved = forward(model, unpack(plan, sizes, frequencies), chosen, False)
     out.copy_(gradient_norms(saved[-2], lm_head(model), chosen.targets, saved[-1][0], lengths, chosen.temperature))
 
 
@@ -120,6 +142,7 @@ def backward_pass(
     selected: Tensor,
     dscores: Tensor,  # [2 + n, N]: derivatives of the loss by log-probabilities, entropies and values
     weights: List[Tensor],
+    extras: Dict[str, Tensor],
     gradients: List[Tensor],  # as the weights: gets the gradient of the loss added
     frequencies: Tensor,
     numbers: Tensor,
@@ -127,8 +150,8 @@ def backward_pass(
 ) -> Tensor:
     eps = float(reals[0])
     backward(
-        decoder(weights, frequencies, numbers, eps),
-        all_weights(decoder(gradients, frequencies, numbers, eps)),
+        decoder(weights, with_scratch(extras), frequencies, numbers, eps),
+        all_weights(decoder(gradients, no_operands(), frequencies, numbers, eps)),
         unpack(plan, sizes, frequencies),
         scored(selected, float(reals[1]), frequencies),
         saved,
@@ -143,7 +166,8 @@ def adapter_backward_pass(
     sizes: Tensor,
     selected: Tensor,
     dscores: Tensor,
-    weights: List[Tensor],  # with the adapter added
+    weights: List[Tensor],
+    extras: Dict[str, Tensor],
     adapter: Tensor,
     dadapter: Tensor,  # as the adapter: gets the gradient of the loss added
     cuts: Tensor,  # see by_matrix(), as rows
@@ -154,7 +178,7 @@ def adapter_backward_pass(
     reals: Tensor,  # [3]: eps, temperature, scale
 ) -> Tensor:
     """backward_pass() for an adapter alone: no weight of the model has a gradient but the values' rows."""
-    model = decoder(weights, frequencies, numbers, float(reals[0]))
+    model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
     adapters = by_matrix(adapter, dadapter, cuts, rows, float(reals[2]), len(model.layers))
     backward(
         model,
@@ -192,9 +216,21 @@ def update(
 # ---- generation: DecodingWeights, ComputedPrompts, AppendPass, SlotCache, CachedDecoding
 
 
-def decoding_weights(weights: List[Tensor], numbers: Tensor, reorder: bool) -> List[Tensor]:
-    """What the functions below take as weights."""
-    return weights_for_decoding(weights, numbers, reorder)
+def decoding_copies(
+    weights: Dict[str, Tensor], transposed: Dict[str, Tensor], extras: Dict[str, Tensor], float16: bool
+) -> Dict[str, Matrix]:
+    """See add_copies(). Both paths use it, and name the LM head lm_head."""
+    copies: Dict[str, Matrix] = {}
+    add_copies(copies, weights, extras, False, float16)
+    add_copies(copies, transposed, extras, True, float16)
+    return copies
+
+
+def decoding_model(
+    weights: List[Tensor], extras: Dict[str, Tensor], frequencies: Tensor, numbers: Tensor, copies: Dict[str, Matrix], eps: float
+) -> Decoder:
+    """What the functions below take as model."""
+    return decoder(weights, for_decoding(extras, copies), frequencies, numbers, eps)
 
 
 def multiplies(number: int) -> None:
@@ -202,39 +238,41 @@ def multiplies(number: int) -> None:
     reordered(torch.zeros([16, 16], dtype=dtype(number)))
 
 
+def packs_float16(size: int) -> None:
+    """Fails where this libtorch or processor lacks FBGEMM."""
+    pack_float16(torch.zeros([size, size]))
+
+
 def wait(x: Tensor) -> None:
     """Returns when a GPU is done with what was asked of it, for those who take the time."""
     float(x.flatten()[0])
 
 
-def matrices(weights: List[Tensor], numbers: Tensor) -> List[Tensor]:
-    """The matrices among decoding_weights() that a token is multiplied by, with the LM head last."""
-    found: List[Tensor] = []
-    for w in weights[1 : value_head_index(weights, unpack_numbers(numbers))]:
-        if w.dim() == 2:
-            found.append(w)
-    return found
+def matrices(model: Decoder) -> List[Matrix]:
+    """The matrices that a token is multiplied by, with the LM head last."""
+    found: List[Matrix] = []
+    for w in model.layers:
+        found.extend([w.qkv, w.output, w.gate_up, w.down])
+    return found + [model.head]
 
 
-def products(weights: List[Tensor], rows: int, scored: int) -> Tensor:
+def products(weights: List[Matrix], rows: int, scored: int) -> Tensor:
     """Multiplies rows by each of matrices(), and scored rows by the LM head: a bound for benchmarks."""
-    out = weights[0]
+    out = weights[0].weight
     for i, w in enumerate(weights):
-        x = torch.zeros([scored if i + 1 == len(weights) else rows, w.size(1)], dtype=w.dtype, device=w.device)
-        out = linear(x, w, None)
+        columns = w.parts[0].columns if len(w.parts) > 0 else w.weight.size(1)
+        x = torch.zeros([scored if i + 1 == len(weights) else rows, columns], dtype=w.weight.dtype, device=w.weight.device)
+        out = product(x, w, None)
     return out
 
 
 def prefill(
     ids: Tensor,  # [B, T]: prompts, padded on the right
     lengths: Tensor,  # [B]
-    weights: List[Tensor],
-    frequencies: Tensor,
-    numbers: Tensor,
-    eps: float,
+    model: Decoder,
 ) -> List[Tensor]:
     """The prompts' cache [2 layers, B, K, T, D] and last hidden states [B, H]."""
-    cache, last = prefill_prompts(ids, lengths, decoder(weights, frequencies, numbers, eps))
+    cache, last = prefill_prompts(ids, lengths, model)
     return [cache, last]
 
 
@@ -242,13 +280,10 @@ def append(
     cache: List[Tensor],  # a session's; must have room for the tokens
     tokens: Tensor,  # [2, T]: ids and positions, packed
     spans: Tensor,  # [n, 4]: see Span; tokens outside them are padding
-    weights: List[Tensor],
-    frequencies: Tensor,
-    numbers: Tensor,
-    eps: float,
+    model: Decoder,
 ) -> None:
     """Prefills at an offset: adds tokens to slots, and replaces their last hidden states. No other slot changes."""
-    append_tokens(tokens, unpack_spans(spans), cache[0], cache[1], decoder(weights, frequencies, numbers, eps))
+    append_tokens(tokens, unpack_spans(spans), cache[0], cache[1], model)
 
 
 def empty_cache(prompts: List[Tensor], slots: int, tokens: int, fixed: bool) -> List[Tensor]:
@@ -290,10 +325,7 @@ def grow(entry: Tensor, tokens: int) -> Tensor:
 def step(
     cache: Tensor,  # [2 layers, S, K, M, D], or of fixed length
     last: Tensor,  # [S, H]: the hidden state that a slot's next token is drawn from
-    weights: List[Tensor],
-    frequencies: Tensor,
-    numbers: Tensor,
-    eps: float,
+    model: Decoder,
     advance: bool,  # feed the tokens first, but leave the last hidden state where keep is positive
     used: int,  # no position from there on is read
     runs: Tensor,  # [2, n]: see Runs; a cache of fixed length ignores them
@@ -308,7 +340,6 @@ def step(
     recorded: Tensor,  # [9, R] on the GPU: where a recording finds feed and out; [0] to record nothing
 ) -> int:
     """Feeds and draws a token for each slot. Returns the number of the recording, for replay_step()."""
-    model = decoder(weights, frequencies, numbers, eps)
     how = Sampling(ends, filters, temperature, greedy, filtered)
     if recorded.size(0) == 0:
         # The one transfer each way; float32 has all tokens and positions exactly.
@@ -340,10 +371,7 @@ def forget_step(recording: int) -> None:
 def next_logits(
     cache: Tensor,
     last: Tensor,
-    weights: List[Tensor],
-    frequencies: Tensor,
-    numbers: Tensor,
-    eps: float,
+    model: Decoder,
     advance: bool,
     used: int,
     runs: Tensor,
@@ -351,7 +379,6 @@ def next_logits(
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
-    model = decoder(weights, frequencies, numbers, eps)
     fed = feed.to(device=cache.device, non_blocking=True)
     return head_logits(feed_tokens(fed, cache, last, advance, used, unpack_runs(runs), flash, model), lm_head(model))
 

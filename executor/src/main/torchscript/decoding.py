@@ -8,16 +8,16 @@ from torch import Tensor
 from attention import Runs, cache_masks, layer_attention, prompt_attention, runs_attention
 from fixed_cache import decode_into, layer_cache
 from head import lm_head
-from layers import feed_forward, head_norms, linear, rms_norm, rotary_angles, rotate, scaled
-from model import Config, Decoder, Layer, norm_index, unpack_numbers, value_head_index
-from onednn import reordered
+from layers import feed_forward, head_norms, rms_norm, rotary_angles, rotate, scaled
+from matrix import product
+from model import Config, Decoder, Layer
 from sampling import Sampling, sample_next
 from spans import Span, attend_spans, store_last
 
 
 def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: Tensor) -> Tuple[Tensor, Tensor, Tensor]:
     """The stream x [..., H] -> queries [..., Q, D], keys and values [..., K, D] of layer i."""
-    qkv = torch.unflatten(linear(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
+    qkv = torch.unflatten(product(rms_norm(x, w.input_norm, config.eps), w.qkv, w.qkv_bias), -1, [-1, config.head_size])
     qk, v = qkv.split([config.heads + config.kv_heads, config.kv_heads], -2)
     qk = head_norms(qk, w, config)
     q, k = (rotate(qk, cos, sin) if config.rotates[i] else qk).split([config.heads, config.kv_heads], -2)
@@ -26,7 +26,7 @@ def layer_heads(x: Tensor, w: Layer, config: Config, i: int, cos: Tensor, sin: T
 
 def layer_output(x: Tensor, attended: Tensor, w: Layer, config: Config) -> Tensor:
     """The stream [..., H] after a layer, given the stream x before it and its attention [..., Q D]."""
-    x = x.add(linear(attended, w.output, w.output_bias), alpha=config.residual_scale)
+    x = x.add(product(attended, w.output, w.output_bias), alpha=config.residual_scale)
     return x.add(feed_forward(rms_norm(x, w.post_norm, config.eps), w), alpha=config.residual_scale)
 
 
@@ -111,21 +111,3 @@ def next_tokens(
     """A step of the first R slots, without a wait for a GPU: see step()."""
     now = feed_tokens(feed, cache, last, advance, used, runs, flash, model)
     return sample_next(now, lm_head(model), feed[4], feed[3].long(), how)
-
-
-def weights_for_decoding(weights: List[Tensor], numbers: Tensor, reorder: bool) -> List[Tensor]:
-    """The same weights with a head even where it is tied and, where it is asked for, the matrices reordered: all but the
-    first, in which embeddings are looked up, and the last rows of a critic, which decoding doesn't ask.
-    """
-    n = unpack_numbers(numbers)
-    count = value_head_index(weights, n)
-    critic = weights[count:]
-    tied = count == norm_index(n) + 1
-    own = weights[1:count] + (weights[:1] if tied else [])
-    if not reorder:
-        return weights[:1] + own + critic
-    return weights[:1] + [reordered_matrix(w) for w in own] + critic
-
-
-def reordered_matrix(w: Tensor) -> Tensor:
-    return reordered(w) if w.dim() == 2 else w

@@ -10,7 +10,8 @@ import torch
 from torch import Tensor
 
 from attention import Attention, cache_attention, cache_masks, layer_attention
-from layers import feed_forward, head_norms, linear, rotary_angles
+from layers import feed_forward, head_norms, rotary_angles
+from matrix import product
 from model import Decoder
 
 
@@ -35,7 +36,7 @@ def decode_into(cache: Tensor, ids: Tensor, positions: Tensor, used: int, flash:
     sequences = varying_lengths(positions, M) if flash else []
     masks = cache_masks(positions, used, config.windows, cache)
     for i, w in enumerate(model.layers):
-        qkv = linear(stream_norm(x, w.input_norm, zero), w.qkv, w.qkv_bias).view(R, Q + 2 * K, D)
+        qkv = product(stream_norm(x, w.input_norm, zero), w.qkv, w.qkv_bias).view(R, Q + 2 * K, D)
         qk = qkv[:, : Q + K]
         rotate_into(qk, head_norms(qk, w, config), cos, sin, cos.size(-1) if config.rotates[i] else 0)
         how = layer_attention(config, i)
@@ -46,7 +47,7 @@ def decode_into(cache: Tensor, ids: Tensor, positions: Tensor, used: int, flash:
         else:
             k, v = own[:R, :used].permute(2, 0, 3, 1, 4).unbind(0)
             attended = cache_attention(qkv[:, :Q], k, v, masks[how.window], how)
-        stream.add_(linear(attended, w.output, w.output_bias), alpha=config.residual_scale)
+        stream.add_(product(attended, w.output, w.output_bias), alpha=config.residual_scale)
         stream.add_(feed_forward(stream_norm(x, w.post_norm, zero), w), alpha=config.residual_scale)
     return stream_norm(x, model.norm, zero)
 

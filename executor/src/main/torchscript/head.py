@@ -9,14 +9,15 @@ from typing import List, NamedTuple, Tuple
 import torch
 from torch import Tensor
 
-from layers import linear, scaled, soft_cap, temporary_values
+from layers import scaled, soft_cap, temporary_values
+from matrix import Matrix, product
 from model import Decoder
 
 
 class Head(NamedTuple):
-    """The logits of hidden states h are soft_cap(scale h weightᵀ, cap)."""
+    """The logits of hidden states h are soft_cap(scale h matrixᵀ, cap)."""
 
-    weight: Tensor  # [V, H]
+    matrix: Matrix  # [V, H]; a plain weight except in decoding
     scale: float
     cap: float  # 0 for none
 
@@ -28,15 +29,15 @@ def lm_head(model: Decoder) -> Head:
 
 def head_logits(h: Tensor, head: Head) -> Tensor:
     """Float32 logits [R, V] of hidden states [R, H], for sampling."""
-    return soft_cap(scaled(linear(h, head.weight, None).float(), head.scale), head.cap)
+    return soft_cap(scaled(product(h, head.matrix, None).float(), head.scale), head.cap)
 
 
 def head_forward(h: Tensor, head: Head, targets: Tensor, temperature: float, chunk: int) -> Tensor:
     """Log-probabilities of targets [N] and entropies, [2, N], for hidden states h [N, H]."""
     scores = torch.empty([2, h.size(0)], dtype=torch.float32, device=h.device)
-    rows = rows_at_once(head.weight.size(0), h)
+    rows = rows_at_once(head.matrix.weight.size(0), h)
     for own_h, own_targets, own_scores in zip(h.split(chunk), targets.split(chunk), scores.split(chunk, 1)):
-        products, shifts = shifted_products(own_h, head.weight, own_targets)
+        products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
         for product, shift, target, out in zip(
             products.split(rows), shifts.split(rows), own_targets.split(rows), own_scores.split(rows, 1)
         ):
@@ -51,14 +52,14 @@ def head_backward(
     dscores = dL/dscores [2, N], which come from the CPU.
     """
     dh = torch.empty_like(h)
-    rows = rows_at_once(head.weight.size(0), h)
+    rows = rows_at_once(head.matrix.weight.size(0), h)
     # Checked on the CPU, to avoid waiting for a GPU.
     with_entropy = bool(torch.any(dscores[1]))
     dscores = dscores.to(device=h.device, non_blocking=True)
     for own_h, own_dh, own_targets, own_scores, own_dscores in zip(
         h.split(chunk), dh.split(chunk), targets.split(chunk), scores.split(chunk, 1), dscores.split(chunk, 1)
     ):
-        products, shifts = shifted_products(own_h, head.weight, own_targets)
+        products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
         for product, shift, target, score, dscore in zip(
             products.split(rows),
             shifts.split(rows),
@@ -70,7 +71,7 @@ def head_backward(
             slope = cap_slope(z, head.cap) if head.cap > 0 else None
             dz = logits_backward(z, target, score, dscore, with_entropy, temperature)
             product.copy_(scaled(dz if slope is None else dz.mul_(slope), head.scale))
-        own_dh.copy_(products @ head.weight)
+        own_dh.copy_(products @ head.matrix.weight)
         add_outer(dw, products, own_h)
     return dh
 
@@ -85,8 +86,8 @@ def shifted_products(h: Tensor, w: Tensor, targets: Tensor) -> Tuple[Tensor, Ten
 
 
 def to_logits(products: Tensor, shift: Tensor, head: Head) -> Tensor:
-    """New float32 logits from shifted_products(). Softmax ignores the shift, so only a soft cap needs it removed."""
-    z = products.to(torch.float32, copy=True)
+    """Float32 logits, which may overwrite shifted_products(). Softmax ignores the shift, so only a soft cap needs it removed."""
+    z = products.float()
     return soft_cap(scaled(z.sub_(shift) if head.cap > 0 else z, head.scale), head.cap)
 
 
@@ -95,12 +96,17 @@ def cap_slope(capped: Tensor, cap: float) -> Tensor:
     return (capped / cap).square_().neg_().add_(1)
 
 
+def temper(z: Tensor, temperature: float) -> Tensor:
+    """Divides logits by the temperature, in place."""
+    return z if temperature == 1.0 else z.div_(temperature)
+
+
 def score_rows(z: Tensor, targets: Tensor, temperature: float, out: Tensor) -> None:
     """Writes log p(target) = y - log W and ent = log W - sum(e^y y) / W, with y = z / temperature - max and W = sum(e^y).
 
     Overwrites z.
     """
-    y = z.div_(temperature)
+    y = temper(z, temperature)
     y.sub_(y.amax(-1, keepdim=True))
     target = y.gather(1, targets.unsqueeze(1)).squeeze(1)
     e = torch.exp(y)
@@ -116,17 +122,16 @@ def logits_backward(
 
     d(log p(target))/dz = (onehot(target) - p) / temperature and d(ent)/dz = -p (log p + ent) / temperature.
     """
-    logp = z.div_(temperature)
+    logp = temper(z, temperature)
     target = targets.unsqueeze(1)
     logp.add_(scores[0].unsqueeze(1) - logp.gather(1, target))
-    p = torch.exp(logp)
     dlogp = (dscores[0] / temperature).unsqueeze(1)
     if with_entropy:
         dentropy = (dscores[1] / temperature).unsqueeze(1)
-        p.mul_(logp.add_(scores[1].unsqueeze(1)).mul_(dentropy).add_(dlogp))
+        dz = torch.exp(logp).mul_(logp.add_(scores[1].unsqueeze(1)).mul_(dentropy).add_(dlogp)).neg_()
     else:
-        p.mul_(dlogp)
-    return p.neg_().scatter_add_(1, target, dlogp)
+        dz = logp.exp_().mul_(-dlogp)
+    return dz.scatter_add_(1, target, dlogp)
 
 
 def gradient_norms(h: Tensor, head: Head, targets: Tensor, logp: Tensor, lengths: Tensor, temperature: float) -> Tensor:
@@ -135,7 +140,7 @@ def gradient_norms(h: Tensor, head: Head, targets: Tensor, logp: Tensor, lengths
     norms: List[Tensor] = []
     for own_h, own_targets, own_logp in zip(h.split(sizes), targets.split(sizes), logp.split(sizes)):
         tempered = own_h.float() / (temperature / head.scale)
-        norms.append(gradient_norm(tempered, head.weight, head.cap / temperature, own_targets, own_logp))
+        norms.append(gradient_norm(tempered, head.matrix.weight, head.cap / temperature, own_targets, own_logp))
     return torch.stack(norms)
 
 
@@ -193,7 +198,8 @@ def add_outer(total: Tensor, z: Tensor, h: Tensor) -> None:
     rows = rows_at_once(h.size(1), h)
     for part, own_z in zip(total.split(4096), z.split(4096, 1)):
         # oneDNN takes twice as long for a matrix that isn't there row by row.
-        product = own_z.t().contiguous() @ h
+        # libtorch transposes in tiles only if the source is contiguous.
+        product = own_z.contiguous().t().contiguous() @ h
         for to, own in zip(part.split(rows), product.split(rows)):
             to.add_(own)
 

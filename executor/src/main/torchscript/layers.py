@@ -1,13 +1,13 @@
 """The pieces of a layer that training and decoding share."""
 
-from typing import Optional, Tuple
+from typing import Tuple
 
 import torch
 import torch.nn.functional as F
 from torch import Tensor
 
+from matrix import product
 from model import Config, Layer
-from onednn import reordered_linear
 
 
 def temporary_values() -> int:
@@ -61,12 +61,6 @@ def rotate(x: Tensor, cos: Tensor, sin: Tensor) -> Tensor:
     return torch.cat([rotated, x[..., size:]], -1) if partial else rotated
 
 
-def linear(x: Tensor, w: Tensor, bias: Optional[Tensor]) -> Tensor:
-    if w.is_mkldnn:
-        return reordered_linear(x, w, bias)
-    return F.linear(x, w, bias)
-
-
 def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
     """Queries and keys [..., Q + K, D], each head normalised where the model does so (Qwen3)."""
     q_norm, k_norm = w.q_norm, w.k_norm
@@ -78,8 +72,8 @@ def head_norms(qk: Tensor, w: Layer, config: Config) -> Tensor:
 
 def feed_forward(x: Tensor, w: Layer) -> Tensor:
     """SwiGLU (arXiv:2002.05202)."""
-    gate, up = linear(x, w.gate_up, w.gate_up_bias).chunk(2, -1)
-    return linear(F.silu(gate) * up, w.down, w.down_bias)
+    gate, up = product(x, w.gate_up, w.gate_up_bias).chunk(2, -1)
+    return product(F.silu(gate) * up, w.down, w.down_bias)
 
 
 def repeat_heads(x: Tensor, times: int) -> Tensor:

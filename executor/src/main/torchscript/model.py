@@ -8,6 +8,9 @@ from typing import List, NamedTuple, Optional
 
 from torch import Tensor
 
+from matrix import Matrix, as_float32, plain, uploaded
+from operands import Operands, matrix_of
+
 
 class Numbers(NamedTuple):
     """The start of api.py's float64 argument `numbers`. Java reads the order from here (ScriptNumbers).
@@ -59,11 +62,11 @@ class Layer(NamedTuple):
     """The weights of a layer, or the gradients of them."""
 
     input_norm: Tensor  # [H]
-    qkv: Tensor  # [(Q + 2 K) D, H]
-    output: Tensor  # [H, Q D]
+    qkv: Matrix  # [(Q + 2 K) D, H]
+    output: Matrix  # [H, Q D]
     post_norm: Tensor  # [H]
-    gate_up: Tensor  # [2 I, H]
-    down: Tensor  # [H, I]
+    gate_up: Matrix  # [2 I, H]
+    down: Matrix  # [H, I]
     qkv_bias: Optional[Tensor]  # [(Q + 2 K) D]
     output_bias: Optional[Tensor]  # [H]
     gate_up_bias: Optional[Tensor]  # [2 I]
@@ -76,11 +79,12 @@ class Decoder(NamedTuple):
     embeddings: Tensor  # [V, H]
     layers: List[Layer]
     norm: Tensor  # [H]
-    head: Tensor  # [V, H]; the embeddings where it is tied to them
+    head: Matrix  # [V, H]; the embeddings where it is tied to them
     values: Tensor  # [n, H]; [0, H] where the model says none
     value_bias: Optional[Tensor]  # [n]
     frequencies: Tensor  # of the rotary embedding: [D / 2], or fewer if only part of a head rotates
     config: Config
+    offload: bool  # checkpointed layer inputs move to the host
 
 
 def unpack_numbers(numbers: Tensor) -> Numbers:
@@ -122,26 +126,28 @@ def value_head_index(weights: List[Tensor], n: Numbers) -> int:
     return len(weights) - min(n.value_heads, 1) - n.value_bias
 
 
-def decoder(weights: List[Tensor], frequencies: Tensor, numbers: Tensor, eps: float) -> Decoder:
+def decoder(weights: List[Tensor], operands: Operands, frequencies: Tensor, numbers: Tensor, eps: float) -> Decoder:
     """Names the weights: embeddings, layers, last norm, then where present an untied LM head, a value head and its bias."""
     n = unpack_numbers(numbers)
-    size = n.layer_weights
-    layers = [named(weights[1 + i * size : 1 + (i + 1) * size], n) for i in range(n.layers)]
+    layers = [named(weights, operands, 1 + i * n.layer_weights, n) for i in range(n.layers)]
     norm, value_head = norm_index(n), value_head_index(weights, n)
-    head = weights[norm + 1] if norm + 1 < value_head else weights[0]
+    head = operands.copies.get("lm_head", plain(weights[norm + 1] if norm + 1 < value_head else weights[0]))
     values = weights[value_head] if n.value_heads > 0 else weights[0][:0]
     bias = weights[-1] if n.value_bias > 0 else None
-    return Decoder(weights[0], layers, weights[norm], head, values, bias, frequencies, unpack_config(n, numbers, eps))
+    config = unpack_config(n, numbers, eps)
+    return Decoder(weights[0], layers, weights[norm], head, values, bias, frequencies, config, "offload" in operands.extras)
 
 
-def named(w: List[Tensor], n: Numbers) -> Layer:
+def named(weights: List[Tensor], operands: Operands, first: int, n: Numbers) -> Layer:
+    w = weights[first : first + n.layer_weights]
+    qkv, output, gate_up, down = [matrix_of(operands, str(first + i), w[i], False) for i in [1, 2, 4, 5]]
     return Layer(
         w[0],
-        w[1],
-        w[2],
+        qkv,
+        output,
         w[3],
-        w[4],
-        w[5],
+        gate_up,
+        down,
         optional(w, n.qkv_bias),
         optional(w, n.output_bias),
         optional(w, n.gate_up_bias),
@@ -155,14 +161,31 @@ def optional(w: List[Tensor], place: int) -> Optional[Tensor]:
     return w[place] if place > 0 else None
 
 
+def uploaded_layer(w: Layer) -> Layer:
+    return Layer(
+        w.input_norm,
+        uploaded(w.qkv),
+        uploaded(w.output),
+        w.post_norm,
+        uploaded(w.gate_up),
+        uploaded(w.down),
+        w.qkv_bias,
+        w.output_bias,
+        w.gate_up_bias,
+        w.down_bias,
+        w.q_norm,
+        w.k_norm,
+    )
+
+
 def in_float32(w: Layer) -> Layer:
     return Layer(
         w.input_norm.float(),
-        w.qkv.float(),
-        w.output.float(),
+        as_float32(w.qkv),
+        as_float32(w.output),
         w.post_norm.float(),
-        w.gate_up.float(),
-        w.down.float(),
+        as_float32(w.gate_up),
+        as_float32(w.down),
         widened(w.qkv_bias),
         widened(w.output_bias),
         widened(w.gate_up_bias),
@@ -175,7 +198,7 @@ def in_float32(w: Layer) -> Layer:
 def heads_in_float32(w: Layer) -> Layer:
     return Layer(
         w.input_norm.float(),
-        w.qkv.float(),
+        as_float32(w.qkv),
         w.output,
         w.post_norm,
         w.gate_up,

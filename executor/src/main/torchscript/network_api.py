@@ -11,14 +11,15 @@ from torch import Tensor
 from attention import unpack, unpack_runs
 from batch import packed_batch
 from head import gradient_norms, head_logits
+from matrix import Matrix
 from network_decoding import append_tokens, feed_tokens, next_tokens, prefill_prompts, token_matrices
 from network_heads import lm_head, scored_rows, scores_backward, scores_forward, write_outputs
-from onednn import reordered
+from operands import for_decoding, without_copies
 from sampling import Sampling
 from scoring import scored
 from spans import unpack_spans
 from stages import infer, stages_backward, stages_forward
-from tape import Trained, network
+from tape import Net, Trained, network, with_operands
 
 
 def score(
@@ -27,13 +28,15 @@ def score(
     selected: Tensor,
     types: Tensor,  # [T]: token type ids
     weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,  # [2]: temperature, LoRA scale
     out: Tensor,
 ) -> None:
     """Writes the scores of forward_pass() to out."""
-    net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
+    net = with_operands(network(weights, settings), without_copies(extras))
+    chosen = scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
     write_outputs(out, scores_forward(final, net, chosen), final, net, chosen)
@@ -45,6 +48,7 @@ def head_gradient_norms(
     selected: Tensor,
     types: Tensor,
     weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,
@@ -52,7 +56,8 @@ def head_gradient_norms(
     out: Tensor,
 ) -> None:
     """Writes the norm of each sequence's gradient with respect to the LM head to out."""
-    net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
+    net = with_operands(network(weights, settings), without_copies(extras))
+    chosen = scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final = infer(net, batch)
     h, logp = scored_rows(final, net, chosen), scores_forward(final, net, chosen)[0]
@@ -65,13 +70,15 @@ def forward_pass(
     selected: Tensor,
     types: Tensor,
     weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
     settings: Dict[str, Tensor],
     frequencies: Tensor,
     reals: Tensor,
     out: Tensor,
 ) -> List[Tensor]:
     """Writes the scores to out, and returns what backward_pass() takes as saved."""
-    net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
+    net = with_operands(network(weights, settings), without_copies(extras))
+    chosen = scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     final, saved = stages_forward(net, batch)
     scores = scores_forward(final, net, chosen)
@@ -88,6 +95,7 @@ def backward_pass(
     types: Tensor,
     dscores: Tensor,
     weights: Dict[str, Tensor],
+    extras: Dict[str, Tensor],
     trained: Dict[str, Tensor],
     gradients: Dict[str, Tensor],
     settings: Dict[str, Tensor],
@@ -95,7 +103,8 @@ def backward_pass(
     reals: Tensor,
 ) -> Tensor:
     """Adds to the gradients of the trained tensors: all weights, or an adapter with any value head."""
-    net, chosen = network(weights, settings), scored(selected, float(reals[0]), frequencies)
+    net = with_operands(network(weights, settings), without_copies(extras))
+    chosen = scored(selected, float(reals[0]), frequencies)
     batch = packed_batch(net, frequencies, unpack(plan, sizes, frequencies), types)
     scores, final = saved.pop(), saved.pop()
     dfinal = scores_backward(final, net, chosen, scores, dscores, gradients)
@@ -106,44 +115,37 @@ def backward_pass(
 # ---- decoding: NetworkDecoding
 
 
-def decoding_weights(weights: Dict[str, Tensor], plain: Dict[str, Tensor], transposed: Dict[str, Tensor]) -> Dict[str, Tensor]:
-    """The weights, with the matrices of dense() and of dense_transposed() in oneDNN's layout."""
-    out = weights.copy()
-    for name, matrix in plain.items():
-        out[name] = reordered(matrix)
-    for name, matrix in transposed.items():
-        out[name] = reordered(matrix.t().contiguous())
-    return out
+def decoding_model(
+    weights: Dict[str, Tensor], extras: Dict[str, Tensor], settings: Dict[str, Tensor], copies: Dict[str, Matrix]
+) -> Net:
+    """What the functions below take as net."""
+    return with_operands(network(weights, settings), for_decoding(extras, copies))
 
 
-def matrices(weights: Dict[str, Tensor], settings: Dict[str, Tensor], frequencies: Tensor) -> List[Tensor]:
+def matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     """What products() of api.py takes."""
-    return token_matrices(network(weights, settings), frequencies)
+    return token_matrices(net, frequencies)
 
 
-def prefill(
-    ids: Tensor, lengths: Tensor, weights: Dict[str, Tensor], settings: Dict[str, Tensor], frequencies: Tensor
-) -> List[Tensor]:
+def prefill(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor) -> List[Tensor]:
     """Returns the prompts' cache; see slots.py."""
-    return prefill_prompts(ids, lengths, network(weights, settings), frequencies)
+    return prefill_prompts(ids, lengths, net, frequencies)
 
 
 def append(
     cache: List[Tensor],
     tokens: Tensor,
     spans: Tensor,
-    weights: Dict[str, Tensor],
-    settings: Dict[str, Tensor],
+    net: Net,
     frequencies: Tensor,
 ) -> None:
     """Adds tokens to slots, and replaces their last hidden states."""
-    append_tokens(tokens, unpack_spans(spans), cache, network(weights, settings), frequencies)
+    append_tokens(tokens, unpack_spans(spans), cache, net, frequencies)
 
 
 def step(
     cache: List[Tensor],
-    weights: Dict[str, Tensor],
-    settings: Dict[str, Tensor],
+    net: Net,
     frequencies: Tensor,
     used: int,  # 0 to sample without feeding
     runs: Tensor,
@@ -158,19 +160,17 @@ def step(
     """Feeds and samples a token for each slot."""
     fed = feed.to(device=frequencies.device, non_blocking=True)
     how = Sampling(ends, filters, temperature, greedy, filtered)
-    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), network(weights, settings), frequencies, how))
+    out.copy_(next_tokens(fed, cache, used, unpack_runs(runs), net, frequencies, how))
 
 
 def next_logits(
     cache: List[Tensor],
-    weights: Dict[str, Tensor],
-    settings: Dict[str, Tensor],
+    net: Net,
     frequencies: Tensor,
     used: int,
     runs: Tensor,
     feed: Tensor,
 ) -> Tensor:
     """Feeds as step() does, and returns float32 logits [R, V] instead of sampling."""
-    net = network(weights, settings)
     fed = feed.to(device=frequencies.device, non_blocking=True)
     return head_logits(feed_tokens(fed, cache, used, unpack_runs(runs), net, frequencies), lm_head(net, net.weights))

@@ -8,11 +8,12 @@ from torch import Tensor
 from attention import Runs
 from batch import cached_batch
 from cached import append_cache, prefill_cache, step_cache
+from matrix import Matrix
 from network_heads import lm_head
 from sampling import Sampling, sample_next
 from spans import Span, store_last
 from stages import infer
-from tape import Net, Use, with_tape
+from tape import Net, Use, module_matrix, with_tape
 
 
 def prefill_prompts(ids: Tensor, lengths: Tensor, net: Net, frequencies: Tensor) -> List[Tensor]:
@@ -64,15 +65,14 @@ def next_tokens(
     return sample_next(last, lm_head(net, net.weights), feed[4], feed[3].long(), how)
 
 
-def token_matrices(net: Net, frequencies: Tensor) -> List[Tensor]:
+def token_matrices(net: Net, frequencies: Tensor) -> List[Matrix]:
     """The matrices [outputs, inputs] that one token is multiplied by: only its own experts', and the LM head last."""
     tape: List[Use] = []
     one = torch.ones([1]).long()
     prefill_prompts(torch.zeros_like(one).unsqueeze(0), one, with_tape(net, tape), frequencies)
-    found: List[Tensor] = []
+    found: List[Matrix] = []
     for use in tape:
         if use.kind in ["dense", "transposed"] and use.x.numel() > 0:
-            weight = net.weights[use.name]
-            found.append(weight if use.kind == "dense" or weight.is_mkldnn else weight.t())
-    found.append(lm_head(net, net.weights).weight)
+            found.append(module_matrix(net, use.name[: -len(".weight")], use.kind))
+    found.append(lm_head(net, net.weights).matrix)
     return found

@@ -6,13 +6,15 @@ import torch
 from torch import Tensor
 
 from head import Head
+from matrix import plain
 from scoring import Heads, Scored, add_rows, heads_backward, heads_forward, write_scores
 from tape import Net, has, setting
 
 
 def lm_head(net: Net, tensors: Dict[str, Tensor]) -> Head:
     """The LM head among a model's weights or gradients; empty if it is absent."""
-    return Head(tensors.get("lm_head.weight", torch.empty([0])), setting(net, "logit_scale"), setting(net, "logit_cap"))
+    matrix = net.operands.copies.get("lm_head", plain(tensors.get("lm_head.weight", torch.empty([0]))))
+    return Head(matrix, setting(net, "logit_scale"), setting(net, "logit_cap"))
 
 
 def decoder_heads(net: Net, tensors: Dict[str, Tensor]) -> Heads:

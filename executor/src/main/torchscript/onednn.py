@@ -16,3 +16,7 @@ def reordered(w: Tensor) -> Tensor:
 
 def reordered_linear(x: Tensor, w: Tensor, bias: Optional[Tensor]) -> Tensor:
     return torch.ops.mkldnn._linear_pointwise(x, w, bias, "none", [], None)
+
+
+def reordered_linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
+    return torch.ops.mkldnn._linear_pointwise(x, other, w, None, "add")

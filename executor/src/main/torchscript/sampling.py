@@ -87,7 +87,7 @@ def filter_scores(scores: Tensor, filters: Tensor) -> Tensor:
     if float(dropped) >= 0:
         ordered, tokens = z.sort(-1)
         drop = ordered.softmax(-1).cumsum(-1) <= dropped
-        drop[:, -1] = False
+        drop[:, -1].fill_(0)  # an assignment would copy from the CPU, which graph capture forbids
         z = z.masked_fill(drop.scatter(1, tokens, drop), -float("inf"))
     if float(least) > 0:
         p = z.softmax(-1)

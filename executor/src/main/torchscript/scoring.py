@@ -54,7 +54,7 @@ def heads_backward(h: Tensor, heads: Heads, dheads: Heads, scored: Scored, score
     """Adds the heads' gradients to dheads and returns dL/dh. dscores, on the CPU, has the rows of write_scores()."""
     lm, dlm = heads.lm, dheads.lm
     if lm is not None and dlm is not None:
-        dh = head_backward(h, lm, dlm.weight, scored.targets, scores, dscores, scored.temperature, heads.chunk)
+        dh = head_backward(h, lm, dlm.matrix.weight, scored.targets, scores, dscores, scored.temperature, heads.chunk)
     else:
         dh = torch.zeros_like(h)
     if heads.values.size(0) > 0:

@@ -50,7 +50,7 @@ def stages_forward(net: Net, batch: Batch) -> Tuple[Tensor, List[Tensor]]:
             push_graph(saved, graph, indices)
             x = graph.out
         else:
-            saved.append(x)
+            saved.append(x.cpu() if "offload" in net.operands.extras else x)
             x = run_stage(x, net, stage, batch)
     return x.detach(), saved
 
@@ -61,7 +61,8 @@ def stages_backward(net: Net, batch: Batch, saved: List[Tensor], dout: Tensor, t
     recompute = len(saved) == stage_count(net)
     for stage in range(stage_count(net) - 1, -1, -1):
         if recompute:
-            dout = stage_backward(record_stage(saved.pop(), net, stage, batch), net, batch, dout, trained)
+            x = saved.pop().to(device=dout.device, non_blocking=True)
+            dout = stage_backward(record_stage(x, net, stage, batch), net, batch, dout, trained)
         else:
             dout = stage_backward(pop_graph(saved, names), net, batch, dout, trained)
 

@@ -11,7 +11,8 @@ from torch import Tensor
 
 from adapters import LowRank, low_rank_backward
 from head import add_outer
-from layers import linear
+from matrix import Matrix, product
+from operands import Operands, matrix_of, no_operands
 from scoring import add_rows
 
 
@@ -31,6 +32,7 @@ class Net(NamedTuple):
     settings: Dict[str, List[float]]  # see NetworkSettings
     dtype: torch.dtype  # of the weights
     tape: Optional[List[Use]]  # None unless a backward pass follows
+    operands: Operands
 
 
 class Graph(NamedTuple):
@@ -56,11 +58,15 @@ def network(weights: Dict[str, Tensor], settings: Dict[str, Tensor]) -> Net:
         values: List[float] = tensor.tolist()
         numbers[key] = values
     tensors = list(weights.values())
-    return Net(weights, numbers, tensors[0].dtype, None)
+    return Net(weights, numbers, tensors[0].dtype, None, no_operands())
+
+
+def with_operands(net: Net, operands: Operands) -> Net:
+    return Net(net.weights, net.settings, operands.extras["dtype"].dtype, net.tape, operands)
 
 
 def with_tape(net: Net, tape: List[Use]) -> Net:
-    return Net(net.weights, net.settings, net.dtype, tape)
+    return Net(net.weights, net.settings, net.dtype, tape, net.operands)
 
 
 def use_kinds() -> List[str]:
@@ -103,17 +109,23 @@ def lookup(ids: Tensor, net: Net, module: str) -> Tensor:
 
 def dense(x: Tensor, net: Net, module: str) -> Tensor:
     """A linear layer [..., inputs] -> [..., outputs], with its bias if it has one. Do not change x in place afterwards."""
-    name, x = module + ".weight", x.to(net.dtype)
-    return record(net, "dense", name, x, linear(x, net.weights[name], net.weights.get(module + ".bias")).float())
+    return multiply(x, net, module, "dense")
 
 
 def dense_transposed(x: Tensor, net: Net, module: str) -> Tensor:
     """dense() for a matrix that is stored as [inputs, outputs]."""
-    name, x = module + ".weight", x.to(net.dtype)
-    weight = net.weights[name]
-    # Decoding transposes a matrix when it reorders it for oneDNN.
-    y = linear(x, weight if weight.is_mkldnn else weight.t(), net.weights.get(module + ".bias"))
-    return record(net, "transposed", name, x, y.float())
+    return multiply(x, net, module, "transposed")
+
+
+def module_matrix(net: Net, module: str, kind: str) -> Matrix:
+    return matrix_of(net.operands, module, net.weights[module + ".weight"], kind == "transposed")
+
+
+def multiply(x: Tensor, net: Net, module: str, kind: str) -> Tensor:
+    name = module + ".weight"
+    # Not net.dtype: an adapter's classification head stays float32.
+    x = x.to(net.weights[name].dtype)
+    return record(net, kind, name, x, product(x, module_matrix(net, module, kind), net.weights.get(module + ".bias")).float())
 
 
 def record(net: Net, kind: str, name: str, x: Tensor, y: Tensor) -> Tensor:

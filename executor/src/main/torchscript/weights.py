@@ -20,5 +20,5 @@ def cut(flat: Tensor, cuts: Tensor) -> List[Tensor]:
 
 
 def dtype(number: int) -> torch.dtype:
-    """The type that libtorch numbers 15 or 6: Java can't name it otherwise."""
-    return torch.bfloat16 if number == 15 else torch.float32
+    """The type that libtorch numbers 15, 5 or 6: Java can't name it otherwise."""
+    return torch.bfloat16 if number == 15 else torch.float16 if number == 5 else torch.float32

@@ -12,3 +12,7 @@ def reordered(w: Tensor) -> Tensor:
 
 def reordered_linear(x: Tensor, w: Tensor, bias: Optional[Tensor]) -> Tensor:
     return F.linear(x, w, bias)
+
+
+def reordered_linear_add(x: Tensor, w: Tensor, other: Tensor) -> Tensor:
+    return F.linear(x, w) + other

@@ -23,25 +23,25 @@ def recomputed(model: torch.nn.Module, cases: list[Row]) -> list[Row]:
     return [case | {key: value.tolist() for key, value in outputs(model.eval(), case).items()} for case in cases]
 
 
-def assert_same_outputs(waggle: SharedJvm, folder: Path, cases: list[Row]) -> None:
+def assert_same_outputs(waggle: SharedJvm, folder: Path, cases: list[Row], quantization: str = "auto") -> None:
     """Compares `waggle reward` for a classifier's cases, and `waggle logprobs` for a decoder's."""
     if "reward" in cases[0]:
         command, inputs, compared = (
-            ("reward", json.dumps({"type": "model", "model": str(folder)})),
+            ("reward", json.dumps({"type": "model", "model": str(folder), "quantization": quantization})),
             ("prompt", "completion"),
             ("reward",),
         )
     else:
-        command, inputs, compared = ("logprobs", "--model", folder), ("ids",), ("logp", "entropy")
+        command, inputs, compared = ("logprobs", "--model", folder, "--quantization", quantization), ("ids",), ("logp", "entropy")
     rows = from_jsonl(waggle(*command, rows=[{key: case[key] for key in inputs} for case in cases]))
     for row, case in zip(rows, cases, strict=True):
         for key in compared:
             assert row[key] == pytest.approx(case[key], abs=TOLERANCE), key
 
 
-def assert_same_gradients(waggle: SharedJvm, folder: Path, case: Row, file: Path) -> None:
+def assert_same_gradients(waggle: SharedJvm, folder: Path, case: Row, file: Path, quantization: str = "auto") -> None:
     """Compares every trained tensor's gradient: absolutely, and relative to the tensor's largest value if that is below 1."""
-    with closing(Engine(waggle, folder)) as engine:
+    with closing(Engine(waggle, folder, quantization)) as engine:
         actual = engine.gradients(case)
     expected = load_file(file)
     assert actual.keys() == expected.keys()

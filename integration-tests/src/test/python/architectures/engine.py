@@ -12,16 +12,26 @@ from support.cli import Row, SharedJvm
 HEAD_CHUNK_TOKENS = 32
 
 
+def read_model(waggle: SharedJvm, folder: Path, quantization: str) -> JavaObject:
+    """Returns the JVM's `Model`, without its weights."""
+    root = waggle.jvm.org.waggle
+    storage = root.common.storage.Storage(waggle.jvm.org.apache.hadoop.conf.Configuration())
+    source = root.executor.model.ModelSource.resolve(storage, str(folder))
+    model = source.folder().model("model", root.common.recipe.PromptRecipe.Plain())
+    return root.executor.model.QuantizedModels.of(model, root.common.recipe.Quantization.valueOf(quantization.upper()))
+
+
+def floats(waggle: SharedJvm, values: JavaObject) -> np.ndarray:
+    """Copies a Java array in one call."""
+    return np.frombuffer(waggle.jvm.org.waggle.executor.model.FloatBytes.of(values).array(), "<f4")
+
+
 class Engine:
     """A model or an adapter, open in float32."""
 
-    def __init__(self, waggle: SharedJvm, folder: Path) -> None:
-        self._array, self._jvm, root = waggle.array, waggle.jvm, waggle.jvm.org.waggle
-        self._engine = root.executor.engine
-        storage = root.common.storage.Storage(self._jvm.org.apache.hadoop.conf.Configuration())
-        source = root.executor.model.ModelSource.resolve(storage, str(folder))
-        model = source.folder().model("model", root.common.recipe.PromptRecipe.Plain())
-        self._open = model.open(self._engine.ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS))
+    def __init__(self, waggle: SharedJvm, folder: Path, quantization: str = "auto") -> None:
+        self._array, self._jvm, self._engine = waggle.array, waggle.jvm, waggle.jvm.org.waggle.executor.engine
+        self._open = read_model(waggle, folder, quantization).open(self._engine.ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS))
 
     def close(self) -> None:
         self._open.close()

@@ -1,22 +1,34 @@
-"""Adapters that PEFT saved give its outputs and gradients."""
+"""Adapters that PEFT saved give its outputs and gradients, on a plain base and on one in NF4."""
 
+from contextlib import closing
 from pathlib import Path
 
+import numpy as np
 import pytest
 import torch
 from peft import LoraConfig, PeftModel, get_peft_model
+from transformers import AutoModelForCausalLM, AutoTokenizer
 
 from architectures.assertions import assert_same_gradients, assert_same_outputs, recomputed
 from architectures.catalog import DECODERS, ENCODERS, SEED
-from architectures.generate import backward, load
+from architectures.engine import Engine, floats, read_model
+from architectures.generate import TOLERANCE, backward, load, outputs
+from architectures.quantized import load_nf4
+from architectures.vocabularies import CORPUS
+from support.cli import from_jsonl
+
+# One decoder of each model_type.
+FAMILIES = list({variant.model_type: name for name, variant in DECODERS.items() if not variant.minimal}.values())
+TEXT_LAYERS = r".*language_model.*_proj(_.+)?"
+TARGETS = {"qwen3-moe": ["q_proj", "v_proj"], "qwen3.5-multimodal": TEXT_LAYERS, "gemma3-multimodal": TEXT_LAYERS}
 
 pytestmark = pytest.mark.filterwarnings("ignore:fan_in_fan_out")
 
 
-def save_adapter(name: str, base: Path, folder: Path, **targets: object) -> PeftModel:
+def save_adapter(name: str, base: Path, folder: Path, quantization: str = "none", **targets: object) -> PeftModel:
     torch.manual_seed(SEED)
     config = LoraConfig(r=3, lora_alpha=5, task_type="CAUSAL_LM" if name in DECODERS else "SEQ_CLS", **targets)
-    model = get_peft_model(load(name, base), config)
+    model = get_peft_model((load_nf4 if quantization == "nf4" else load)(name, base), config)
     for parameter in model.parameters():
         if parameter.requires_grad:
             parameter.data.normal_(0, 0.1)
@@ -25,25 +37,32 @@ def save_adapter(name: str, base: Path, folder: Path, **targets: object) -> Peft
 
 
 @pytest.mark.parametrize(
-    ("name", "targets"),
+    ("name", "targets", "quantization"),
     [
-        *((name, "all-linear") for name in ("gpt2", "gemma2", "gemma3-classifier", "olmo2", "phi3", "granite", *ENCODERS)),
-        *((name, None) for name in ("gpt2-classifier", "bert", "roberta", "deberta-v2")),
-        ("gpt2", ["mlp.c_proj"]),
-        ("qwen3.5", "all-linear"),
-        ("qwen3-moe", ["q_proj", "v_proj"]),
+        *((name, TARGETS.get(name, "all-linear"), quantization) for name in FAMILIES for quantization in ("none", "nf4")),
+        *((name, "all-linear", "none") for name in ("gemma3-classifier", *ENCODERS)),
+        *((name, None, "none") for name in ("gpt2-classifier", "bert", "roberta", "deberta-v2")),
+        *((name, None, "nf4") for name in ("llama-classifier", "gpt2-classifier", "bert", "roberta", "deberta-v2")),
+        ("distilbert", ["q_lin", "lin1"], "nf4"),
+        ("gpt2", ["mlp.c_proj"], "none"),
     ],
 )
-def test_outputs_and_gradients_agree(waggle, name, targets, folder, golden, tmp_path):
-    model = save_adapter(name, folder, tmp_path / "adapter", target_modules=targets)
-    case = golden["cases"][-1]
+def test_outputs_and_gradients_agree(waggle, name, targets, quantization, folder, golden, tmp_path):
+    adapter, case = tmp_path / "adapter", golden["cases"][-1]
+    model = save_adapter(name, folder, adapter, quantization, target_modules=targets)
 
-    assert_same_outputs(waggle, tmp_path / "adapter", recomputed(model, [case]))
+    assert_same_outputs(waggle, adapter, recomputed(model, [case]), quantization)
+    if name in DECODERS:
+        with closing(Engine(waggle, adapter, quantization)) as engine:
+            [steps] = engine.greedy([case["ids"][:5]], 4)
+        [decoded] = recomputed(model, [{"ids": case["ids"][:5] + [token for token, _ in steps]}])
+        assert [logp for _, logp in steps] == pytest.approx(decoded["logp"][-4:], abs=TOLERANCE)
     backward(model, case)
     model.save_pretrained(tmp_path / "gradients")
-    assert_same_gradients(waggle, tmp_path / "adapter", case, tmp_path / "gradients" / "adapter_model.safetensors")
+    assert_same_gradients(waggle, adapter, case, tmp_path / "gradients" / "adapter_model.safetensors", quantization)
 
 
+@pytest.mark.parametrize("quantization", ["none", "nf4"])
 @pytest.mark.parametrize(
     ("name", "targets"),
     [
@@ -52,7 +71,49 @@ def test_outputs_and_gradients_agree(waggle, name, targets, folder, golden, tmp_
         ("qwen3-moe-defaults", dict(target_modules=["q_proj"], target_parameters=["experts.down_proj", "experts.gate_up_proj"])),
     ],
 )
-def test_an_adapter_of_stacked_experts_agrees(waggle, name, targets, folder, golden, tmp_path):
-    model = save_adapter(name, folder, tmp_path, **targets)
+def test_an_adapter_of_stacked_experts_agrees(waggle, name, targets, quantization, folder, golden, tmp_path):
+    model = save_adapter(name, folder, tmp_path, quantization, **targets)
 
-    assert_same_outputs(waggle, tmp_path, recomputed(model, golden["cases"][-1:]))
+    assert_same_outputs(waggle, tmp_path, recomputed(model, golden["cases"][-1:]), quantization)
+
+
+@pytest.mark.parametrize("quantization", ["none", "nf4"])
+@pytest.mark.parametrize("name", ["qwen3-moe-defaults"])
+def test_gradients_of_stacked_experts_agree(waggle, name, quantization, folder, golden, tmp_path):
+    """PEFT's gradients are read as an adapter, which unstacks them."""
+    adapter, case = tmp_path / "adapter", golden["cases"][-1]
+    model = save_adapter(name, folder, adapter, quantization, target_modules=["q_proj"], target_parameters=["experts.down_proj"])
+    backward(model, case)
+    model.save_pretrained(tmp_path / "gradients")
+
+    with closing(Engine(waggle, adapter, quantization)) as engine:
+        actual = np.concatenate(list(engine.gradients(case).values()))
+    expected = floats(waggle, read_model(waggle, tmp_path / "gradients", "auto").weights().read(0, len(actual)))
+    assert np.abs(actual - expected).max() < TOLERANCE * min(1, np.abs(expected).max())
+
+
+def test_bfloat16_keeps_the_effect_of_a_small_update(waggle, smollm2, tmp_path):
+    """B is as after ten AdamW steps at 1e-5, so most of B A is below the resolution of the bfloat16 weights."""
+    torch.manual_seed(SEED)
+    config = LoraConfig(r=16, lora_alpha=32, target_modules="all-linear", task_type="CAUSAL_LM")
+    model = get_peft_model(AutoModelForCausalLM.from_pretrained(smollm2, dtype=torch.float32), config)
+    case = {"ids": AutoTokenizer.from_pretrained(smollm2)(" ".join(CORPUS))["input_ids"][:128]}
+    before = outputs(model, case)["logp"].sum()
+    before.backward()
+    for key, parameter in model.named_parameters():
+        if "lora_B" in key:
+            parameter.data = 1e-4 * parameter.grad.sign()
+    model.save_pretrained(tmp_path)
+
+    def logp(folder: Path, precision: str) -> float:
+        return sum(from_jsonl(waggle("logprobs", "--model", folder, "--precision", precision, rows=[case]))[0]["logp"])
+
+    exact, rounded = (logp(tmp_path, precision) - logp(smollm2, precision) for precision in ("float32", "bfloat16"))
+    with torch.no_grad():
+        merged = model.merge_and_unload()
+        for parameter in merged.parameters():
+            parameter.copy_(parameter.bfloat16())
+        after_merging = float(outputs(merged, case)["logp"].sum() - before)
+    print(f"nats gained: {exact:.2f} in float32, {rounded:.2f} in bfloat16, {after_merging:.2f} merged into bfloat16")
+    assert after_merging < 0.7 * exact, "the update is too large to show rounding"
+    assert rounded == pytest.approx(exact, rel=0.15)

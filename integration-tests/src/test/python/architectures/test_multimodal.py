@@ -52,6 +52,11 @@ def test_checkpoints_and_exports_keep_what_is_not_trained(waggle, folder, golden
     for auto in (AutoModelForCausalLM, AutoModelForImageTextToText):
         assert_same_outputs(waggle, run, recomputed(auto.from_pretrained(exported), golden["cases"][-1:]))
 
+    # The checkpoint is float32, so the dtypes come from the recipe's model.
+    waggle("export", run, "--out", tmp_path / "base", "--dtype", "base")
+    rounded = {key: tensor.to(tensors[key].dtype) for key, tensor in load_file(exported / "model.safetensors").items()}
+    torch.testing.assert_close(load_file(tmp_path / "base" / "model.safetensors"), rounded, rtol=0, atol=0)
+
 
 @pytest.mark.parametrize("name", [QWEN])
 def test_the_text_model_that_transformers_extracts_opens(waggle, folder, golden, tmp_path):

@@ -23,6 +23,7 @@ NOT_RUN_HERE = {
     "integration-tests/benchmarks/sentiment_speed.py": "a timing that needs an idle machine",
     "deploy/wheel.sh": ".ci/run builds the package for python/tests with it",
     "deploy/base.sh": "needs root and Docker",
+    "integration-tests/benchmarks/against_trl.py": "parity/test_benchmark.py runs it",
     "integration-tests/benchmarks/aggregation.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/diffusion_step.py": "a timing that needs an idle machine",
     "integration-tests/benchmarks/generation.py": "a timing that needs an idle machine",
@@ -68,6 +69,21 @@ def test_a_decode_step_launches_20_kernels_a_layer_and_synchronises_once(tmp_pat
     assert (counts["kernels_per_layer"], counts["waits"]) == (20, 1)
 
 
+def test_the_simulated_gpu_rejects_what_graph_capture_forbids():
+    program = """
+import pytest, torch
+from sim.device import ASKED, OnDevice, install
+install()
+x = OnDevice(torch.ones(2, 2))
+ASKED.capturing = True
+x[:, -1].fill_(0)
+for statement in ("x[:, -1] = 0", "x.copy_(torch.ones(2, 2), non_blocking=True)", "torch.ops.aten.nonzero(x)"):
+    with pytest.raises(RuntimeError, match="not permitted during graph capture"):
+        exec(statement)
+"""
+    run(sys.executable, "-B", "-c", program, cwd=(ROOT / GPU_LAUNCHES).parent)
+
+
 def test_the_general_path_decodes_on_a_simulated_gpu_in_bfloat16(tmp_path):
     result = json.loads(run(sys.executable, ROOT / GPU_GENERAL_DECODING, cwd=tmp_path))
 
@@ -94,7 +110,22 @@ def test_one_long_completion_among_short_ones_stays_within_the_gpu_plan(tmp_path
 def test_7b_with_lora_fits_80_gb_even_without_gradient_checkpointing(tmp_path):
     (result,) = gpu_memory("--shape qwen2.5-7b --lora --prompt 191 --completions 1x8000 --no-gradient-checkpointing", tmp_path)
 
-    assert 2 * 2 * 7.6e9 < result["weights_and_gradients_gib"] * 2**30 < 0.9 * 80e9 - result["planned_gib"] * 2**30
+    assert 2 * 7.6e9 < result["weights_and_gradients_gib"] * 2**30 < 0.9 * 80e9 - result["planned_gib"] * 2**30
+
+
+def test_a_70b_base_in_nf4_streams_through_24_gb(tmp_path):
+    (result,) = gpu_memory("--lora --shape llama3-70b --layers 5 --quantization nf4 --offload base --gpu-gib 24", tmp_path)
+
+    # The other 75 layers add only their adapters, at up to 12 bytes a value.
+    assert result["total_gib"] + 75 * 12 * 16 * 161_792 / 2**30 <= 0.9 * 24
+    assert 0 < result["weights_and_gradients_gib"] - 2 * 2 * 128_256 * 8192 / 2**30 < 0.2
+
+
+def test_quantized_bases_stay_within_the_gpu_plan_on_both_paths(tmp_path):
+    options = "--lora --quantization nf4 --shape qwen2.5-32b,gemma2-2b --layers 3 --micro-batch-tokens 128 --slots 4 --gpu-gib 80"
+
+    # With so few tokens, the expanded matrices matter more than the activations.
+    assert [result["offload"] for result in gpu_memory(f"{options} --no-gradient-checkpointing", tmp_path)] == ["none"] * 2
 
 
 def test_extreme_and_random_lengths_stay_within_the_gpu_plan_on_both_paths(tmp_path):

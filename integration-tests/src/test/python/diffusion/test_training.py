@@ -13,6 +13,7 @@ import pytest
 import torch
 from peft import PeftModel
 from PIL import Image
+from safetensors.torch import load_file
 from torch.distributions import Normal, kl_divergence
 
 from diffusion.bridge import relative_error
@@ -130,6 +131,16 @@ def test_peft_opens_the_adapter_and_agrees_with_its_export(name, pipelines, wagg
     adapted, initial = Reference(pipelines(name)), Reference(pipelines(name))
     adapted.denoiser = PeftModel.from_pretrained(adapted.denoiser, run / "checkpoints/step-000002/policy").merge_and_unload()
     assert relative_error(flat(Reference(tmp_path / "exported")) - flat(initial), flat(adapted) - flat(initial)) < 2e-3
+
+    waggle("export", run, "--out", tmp_path / "alone", "--adapter-only")
+    for file in ("adapter_config.json", "adapter_model.safetensors"):
+        assert (tmp_path / "alone" / file).read_bytes() == (run / "checkpoints/step-000002/policy" / file).read_bytes()
+    waggle("export", run, "--out", tmp_path / "half", "--dtype", "float16")
+    waggle("export", tmp_path / "half", "--out", tmp_path / "kept", "--dtype", "base")
+    assert json.loads((tmp_path / "kept/text_encoder/config.json").read_text())["dtype"] == "float16"
+    for file in (tmp_path / "exported").glob("*/*.safetensors"):
+        rounded = {key: tensor.half() for key, tensor in load_file(file).items()}
+        torch.testing.assert_close(load_file(tmp_path / "kept" / file.parent.name / file.name), rounded, rtol=0, atol=0)
 
 
 def test_python_reward_receives_the_images_of_the_outputs_table(pipelines, waggle, tmp_path):

@@ -18,6 +18,8 @@ TIMEOUT_SECONDS = 900
 QUICK_START = (
     "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
 )
+# For a JVM that many tests share. Each time that the heap or the space for classes grows, it takes a full collection.
+LONG_LIVED = "-Xms768m -XX:MetaspaceSize=384m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"
 MAIN_CLASS = "org.waggle.driver.cli.Main"
 
 Row = dict[str, Any]
@@ -92,7 +94,7 @@ class SharedJvm:
 def shared_jvm(cwd: Path) -> Iterator[SharedJvm]:
     """Starts the launcher's JVM with Py4J's server, which is among Spark's jars, as its main class."""
     java, variables = _launched_java()
-    command = [*java, "py4j.GatewayServer", "--die-on-broken-pipe", "--enable-auth", "0"]
+    command = [*java, *LONG_LIVED.split(), "py4j.GatewayServer", "--die-on-broken-pipe", "--enable-auth", "0"]
     with subprocess.Popen(command, cwd=cwd, env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
         try:
             port, token = int(server.stdout.readline()), server.stdout.readline().strip()

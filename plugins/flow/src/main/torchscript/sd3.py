@@ -76,7 +76,7 @@ def joint_attention(x: Tensor, context: Tensor, net: Net, module: str) -> Tensor
     q, k, v = [torch.cat([own[i], added[i]], 2) for i in range(3)]
     # Context tokens have no positions, so n equal ones are one whose logit is raised by log n.
     bias = k.new_zeros([1, k.size(2)])
-    bias[0, -1] = setting(net, "log_padding_tokens")
+    bias[0, -1].fill_(setting(net, "log_padding_tokens"))
     return F.scaled_dot_product_attention(q, k, v, bias).transpose(1, 2).flatten(2)
 
 

@@ -64,6 +64,15 @@ class BitIdenticalRunIT {
     }
 
     @Test
+    void offloadedActivationsGiveTheSameBits() throws IOException {
+        assertSame(train(
+                "offloaded",
+                "local[2]",
+                "--set=engine.gradient-checkpointing=true",
+                "--set=engine.offload=activations"));
+    }
+
+    @Test
     void tasksThatFailAndAreRetriedChangeNothing() throws IOException {
         Path faults = folder.resolve("task-faults");
         Faults.plant(faults, "reward", Faults.Kind.THROW);

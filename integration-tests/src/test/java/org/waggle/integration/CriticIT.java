@@ -2,16 +2,14 @@ package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.waggle.integration.RunFiles.floats;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -121,23 +119,7 @@ class CriticIT {
 
     /** Step 1 of 2 of a run whose critic has no bias and lies beside the model, written by commit 57434d2c. */
     private static RunFiles earlierRun(String name) throws IOException {
-        RunFiles run = new RunFiles(folder.resolve(name));
-        Path stored = EARLIER.resolve("run");
-        try (Stream<Path> files = Files.walk(stored)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, run.root().resolve(stored.relativize(file)));
-            }
-        }
-        return run;
-    }
-
-    /** The float32 values of a safetensors file, in its order. */
-    private static float[] floats(Path file) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-        bytes.position(Long.BYTES + (int) bytes.getLong(0));
-        float[] values = new float[bytes.remaining() / Float.BYTES];
-        bytes.asFloatBuffer().get(values);
-        return values;
+        return RunFiles.copyOf(EARLIER.resolve("run"), folder.resolve(name));
     }
 
     @ParameterizedTest

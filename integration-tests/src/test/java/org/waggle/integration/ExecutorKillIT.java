@@ -39,6 +39,7 @@ class ExecutorKillIT {
     private static VllmRuns served;
     private static MockVllm server;
     private static String flowRecipe;
+    private static String qloraRecipe;
     private static StandaloneCluster cluster;
     private static SharedApplication application;
 
@@ -51,6 +52,9 @@ class ExecutorKillIT {
         served.trained("served", VllmRuns.stale(server));
         flowRecipe = Waggle.recipe(folder, "digits.yaml", "", "");
         Waggle.trained(flowRecipe, folder.resolve("digits"));
+        Path base = runs.expected().checkpoint(DisturbedRuns.LAST).resolve("policy");
+        qloraRecipe = Waggle.recipe(folder, "tiny-lora.yaml", "BASE", base + "\n    quantization: nf4");
+        Waggle.trained(qloraRecipe, folder.resolve("qlora"));
         cluster = StandaloneCluster.start(folder, 3);
         Map<String, String> settings = new HashMap<>(StandaloneCluster.MIGRATION);
         settings.putAll(SpeculationCount.IDLE);
@@ -70,7 +74,6 @@ class ExecutorKillIT {
     static List<List<Order>> oneAfterTheOther() {
         return List.of(
                 List.of(new Order(1, "gradient", 0, Victim.OTHER), new Order(4, "score", 0, Victim.RUNNER)),
-                List.of(new Order(2, "gradient", 0, Victim.RUNNER), new Order(4, "rollout", 0, Victim.RUNNER)),
                 List.of(new Order(3, "checkpoint", 0, Victim.RUNNER), new Order(5, "rollout", 0, Victim.OTHER)),
                 List.of(new Order(6, "update", 0, Victim.RUNNER)));
     }
@@ -123,6 +126,22 @@ class ExecutorKillIT {
         assertThat(outcome.out()).doesNotContain(FELL_BACK);
         assertThat(run.denoiser(4)).isEqualTo(runs.run("digits").denoiser(4));
         assertThat(run.rollouts()).isEqualTo(runs.run("digits").rollouts());
+    }
+
+    /** A new executor quantizes the base again. */
+    @Test
+    void oneThatTrainsWithQloraCostsNoCheckpoint() throws Exception {
+        RunFiles run = runs.run("qlora-killed");
+        RunFiles expected = runs.run("qlora");
+        List<String> command =
+                List.of("train", qloraRecipe, "--run", run.root().toString(), "--set=engine.state-replicas=2");
+        List<Order> orders =
+                List.of(new Order(2, "gradient", 0, Victim.RUNNER), new Order(4, "rollout", 0, Victim.RUNNER));
+        assertThat(kill(command, orders, Map.of()).out()).doesNotContain(FELL_BACK);
+        assertThat(run.adapter(5).resolveSibling("waggle_quantization.txt")).hasContent("nf4");
+        assertThat(run.adapter(5)).hasSameBinaryContentAs(expected.adapter(5));
+        assertThat(run.ledger()).isEqualTo(expected.ledger());
+        assertThat(run.rollouts()).isEqualTo(expected.rollouts());
     }
 
     /** By the signal that machines send which are to be taken away. */

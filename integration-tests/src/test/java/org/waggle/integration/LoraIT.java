@@ -5,13 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.model.ExportDtype;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.policy.InitialWeights;
 
 /** A low-rank adapter: trained, saved, resumed and exported. */
 @ExtendWith(SharedSpark.class)
@@ -125,6 +134,27 @@ class LoraIT {
         assertThat(again.code()).isEqualTo(2);
         assertThat(again.err())
                 .contains("Cannot write " + out + ": it already exists (choose another folder, or remove it)");
+    }
+
+    @Test
+    void anExportCannotBeLoadedUntilItIsComplete() {
+        Storage storage = new Storage(new Configuration());
+        Model model = new ModelLoader(storage)
+                .read(run.root().toString(), ModelChoice.NEWEST)
+                .model();
+        String out = folder.resolve("unfinished").toString();
+        List<String> errors = new ArrayList<>();
+        // The adapter is first read after the embeddings have been written.
+        InitialWeights observed = (from, length) -> {
+            errors.add(Waggle.run("generate", out, PROMPTS[0]).err());
+            return model.weights().read(from, length);
+        };
+
+        new ModelExport(storage, storage.qualified(out), ExportDtype.BASE, ModelExport.Contents.MERGED)
+                .write(new Model(model.spec(), observed, model.base()), settings -> {});
+
+        assertThat(errors).singleElement().asString().contains("model.safetensors: there is no such file");
+        assertThat(generated(out)).isEqualTo(generated(run.root().toString()));
     }
 
     private static String generated(String model) {

@@ -18,6 +18,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
@@ -25,6 +26,7 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.gradient.TrainerScores;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.OpenPolicy;
@@ -38,8 +40,8 @@ final class MockEngine implements AutoCloseable {
     private final Model base;
     private final Map<String, OpenPolicy> loaded = new TreeMap<>();
 
-    MockEngine(String folder) {
-        base = read(folder);
+    MockEngine(String folder, Quantization quantization) {
+        base = QuantizedModels.of(read(folder), quantization);
         reset();
     }
 
@@ -62,7 +64,7 @@ final class MockEngine implements AutoCloseable {
     }
 
     void loadAdapter(String name, String folder) {
-        Model adapter = read(folder);
+        Model adapter = QuantizedModels.of(read(folder), base.spec().quantization());
         load(name, new Model(adapter.spec(), adapter.weights(), base.base()));
     }
 

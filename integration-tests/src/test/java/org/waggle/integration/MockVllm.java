@@ -21,9 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.waggle.common.data.TokenTrace;
+import org.waggle.common.recipe.Quantization;
 
 /**
- * A deterministic server on loopback with the protocol of vLLM 0.32. It loads and samples from the published weights.
+ * A deterministic server on loopback with the protocol of vLLM 0.35. It loads and samples from the published weights.
  */
 final class MockVllm implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,7 +43,7 @@ final class MockVllm implements AutoCloseable {
         HANGING,
         /** Confirms loading new weights, and keeps old ones. */
         STALE,
-        /** Reports log-probabilities from before filtering. */
+        /** Reports log-probabilities from before filtering, of a model that is certain that token 0 follows a probe. */
         RAW_LOGPROBS,
         /** Lacks the endpoints that load weights. */
         READ_ONLY
@@ -58,11 +59,16 @@ final class MockVllm implements AutoCloseable {
     private volatile Fault fault = Fault.NONE;
     private volatile Duration latency = Duration.ZERO;
     private volatile boolean isCanned;
+    private volatile boolean isPaused;
     private volatile int contextLength = 4096;
     private volatile String apiKey = "";
 
     MockVllm(Path model) throws IOException {
-        engine = new MockEngine(model.toString());
+        this(model, Quantization.NONE);
+    }
+
+    MockVllm(Path model, Quantization quantization) throws IOException {
+        engine = new MockEngine(model.toString(), quantization);
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);
         server.setExecutor(threads);
         server.createContext("/", this::handle);
@@ -115,6 +121,7 @@ final class MockVllm implements AutoCloseable {
     /** Forgets all published weights and any fault. */
     void restart() {
         engine.reset();
+        isPaused = false;
         fault = Fault.NONE;
     }
 
@@ -177,6 +184,12 @@ final class MockVllm implements AutoCloseable {
     }
 
     private Response complete(JsonNode request) throws InterruptedException {
+        if (isPaused) {
+            return error(503, "Generation is paused");
+        }
+        if (request.path("stop").size() > 4) {
+            return error(400, "Too many stop strings");
+        }
         long end = System.nanoTime();
         if (!request.has("prompt_logprobs")) {
             end += latency.toNanos();
@@ -185,15 +198,22 @@ final class MockVllm implements AutoCloseable {
         }
         Optional<Map<String, Object>> completed = isCanned && !request.has("prompt_logprobs")
                 ? Optional.of(cannedChoice(request))
-                : engine.complete(
-                        request,
-                        contextLength,
-                        fault == Fault.RAW_LOGPROBS ? TokenTrace::logpPolicy : TokenTrace::logpSampled);
+                : engine.complete(request, contextLength, trace -> logprobs(request, trace));
         Response response = completed
                 .map(choice -> new Response(200, Map.of("choices", List.of(choice))))
                 .orElseGet(() -> error(404, "The model does not exist."));
         TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
         return response;
+    }
+
+    private float[] logprobs(JsonNode request, TokenTrace trace) {
+        JsonNode allowed = request.path("allowed_token_ids");
+        if (fault != Fault.RAW_LOGPROBS) {
+            return allowed.size() == 1 ? new float[1] : trace.logpSampled();
+        }
+        return request.has("prompt_logprobs")
+                ? new float[] {allowed.path(0).asInt() == 0 ? 0 : -20}
+                : trace.logpPolicy();
     }
 
     /** Returns max_tokens ordinary tokens. */
@@ -212,6 +232,10 @@ final class MockVllm implements AutoCloseable {
                 loadAdapter(name, request.path("lora_path").asText());
             case "/v1/unload_lora_adapter" ->
                 engine.unload(name) ? new Response(200, "Success") : error(404, "Unknown adapter");
+            case "/pause", "/resume" -> {
+                isPaused = path.equals("/pause");
+                yield new Response(200, Map.of("status", isPaused ? "paused" : "resumed"));
+            }
             case "/collective_rpc" ->
                 reload(request.path("kwargs").path("weights_path").asText());
             default -> error(404, "Not Found");
@@ -231,6 +255,9 @@ final class MockVllm implements AutoCloseable {
     }
 
     private Response reload(String folder) {
+        if (!isPaused) {
+            return error(500, "The KV cache leaves no memory for a reload");
+        }
         if (fault != Fault.STALE) {
             engine.reload(folder);
         }

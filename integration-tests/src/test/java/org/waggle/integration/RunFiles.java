@@ -1,6 +1,8 @@
 package org.waggle.integration;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +31,30 @@ record RunFiles(java.nio.file.Path root) {
     private static final int TINY_WARM_UP = 3;
     private static final int TINY_PROBLEMS = 8;
     private static final Storage STORAGE = new Storage(new Configuration());
+
+    /** Copies a run into a new folder. */
+    static RunFiles copyOf(java.nio.file.Path stored, java.nio.file.Path root) throws IOException {
+        try (Stream<java.nio.file.Path> files = Files.walk(stored)) {
+            for (java.nio.file.Path file : files.toList()) {
+                Files.copy(file, root.resolve(stored.relativize(file)));
+            }
+        }
+        return new RunFiles(root);
+    }
+
+    /** The float32 values of a safetensors file, in its order. */
+    static float[] floats(java.nio.file.Path file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.position(Long.BYTES + (int) bytes.getLong(0));
+        float[] values = new float[bytes.remaining() / Float.BYTES];
+        bytes.asFloatBuffer().get(values);
+        return values;
+    }
+
+    /** The file of the policy's adapter after a step. */
+    java.nio.file.Path adapter(int step) {
+        return checkpoint(step).resolve("policy/adapter_model.safetensors");
+    }
 
     private RunFolder folder() {
         return new RunFolder(new Path(root.toUri()));

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
@@ -30,6 +31,8 @@ import org.waggle.driver.dataset.source.TableLook;
 import org.waggle.driver.table.Draws;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
+import org.waggle.executor.model.ExportDtype;
+import org.waggle.executor.model.ModelExport;
 
 /** Tables in a session that somebody else started, with Spark's own settings. */
 @Tag("slow")
@@ -182,7 +185,9 @@ class TablesIT {
         new TableTraining(recipe, List.of(), run("chat"))
                 .fit(rows, new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
         TableModel trained = TableModel.open(spark, run("chat"));
-        trained.save(new org.apache.hadoop.fs.Path(run("saved")));
+        Storage storage = new Storage(new Configuration());
+        trained.save(new ModelExport(
+                storage, storage.qualified(run("saved")), ExportDtype.FLOAT32, ModelExport.Contents.MERGED));
         TableModel saved = TableModel.open(spark, run("saved"));
         Dataset<Row> chats = spark.sql("""
                 SELECT array(struct('system' role, 'Be brief.' content), struct('user' role, 'Hi' content),

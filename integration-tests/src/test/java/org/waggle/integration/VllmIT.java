@@ -115,6 +115,29 @@ class VllmIT {
         assertThat(first.samples()).isEqualTo(SAMPLES_PER_STEP);
     }
 
+    @Test
+    void rawLogProbabilitiesAreDetectedEvenIfTheNextTokenIsCertain() {
+        first.fault(Fault.RAW_LOGPROBS);
+
+        assertThat(runs.train("run", on(first)).err()).contains("--logprobs-mode processed_logprobs");
+        assertThat(first.samples()).isZero();
+    }
+
+    @Test
+    void requestsOverrideTheServersDefaultsAndEveryStopStringApplies() {
+        String stop = "--set=phases.rl.sampler.settings={max-tokens: 24, stop: [q1, q2, q3, q4, a, e, i, o, t, ' ']}";
+        first.before(request -> assertThat(request.toString())
+                .contains(
+                        "\"presence_penalty\":0",
+                        "\"frequency_penalty\":0",
+                        "\"watermarking\":false",
+                        "\"skip_special_tokens\":true"));
+
+        double[] served = values(runs.trained("served", stop, "--steps=1", on(first)), "logp_policy");
+
+        assertThat(served).hasSizeLessThan(24 * SAMPLES_PER_STEP / 2);
+    }
+
     /** With top-k 1 the server and the local engine sample the same tokens, so their traces can be compared. */
     @Test
     void ppoWithAFilterGetsTheSameTraceAsFromLocalSampling() {
@@ -159,6 +182,7 @@ class VllmIT {
             rollouts.folder=weights                              | must be an absolute path
             phases.rl.sampler.settings={top-p: 0.9, min-p: 0.1}  | both top-p and min-p
             phases.rl.sampler.settings.temperature=0.001         | must be 0 or >= 0.01
+            phases.rl.sampler.settings.temperature=2.5           | must be <= 2.0 with vLLM
             phases=[sft]                                         | no phase samples completions
             rollouts.staleness=2                                 | must be 0 or 1
             nodes={a: {}, b: {}}                                 | must be local in a swarm

@@ -67,7 +67,6 @@ public record Multimodal(String modelType, List<String> classes, Architecture te
         }
         ConfigNode inner = new ConfigNode(keys, "%s of %s".formatted(TEXT_CONFIG, config.where()));
         inner.require("model_type", text.modelType());
-        inner.require("quantization_config", "null");
         unsupported.forEach(key -> inner.require(key, "null"));
         return inner;
     }

@@ -29,9 +29,9 @@ public enum Choice {
     /** Shards of weights. */
     SHARDS("one per 16 million parameters, or per 1.6 billion with an adapter"),
     /** Sequences that are decoded at once. */
-    SLOTS("256 on GPUs, else 64"),
+    SLOTS("64 on CPUs; on GPUs, as many of a lane's sequences as fit, up to 256"),
     /** Tokens that are computed at once in training. */
-    MICRO_BATCH("8192 on GPUs, else 1024"),
+    MICRO_BATCH("1024 on CPUs; on GPUs, up to 8192 as memory allows"),
     /** Form of the verdicts that an LLM judge is trained to give. */
     VERDICT("the verdict format of the judge in the phase's task, else of the same reward in an earlier phase or"
             + " the recipe, else FORM in 'auto FORM', else yes-no"),

@@ -35,6 +35,14 @@ public final class Records {
         return values;
     }
 
+    /** Returns a copy of a record with another value for one of its recipe keys. */
+    @SuppressWarnings("unchecked") // The copy has the record's class.
+    public static <R extends Record> R with(R record, String key, Object value) {
+        Map<String, Object> values = values(record);
+        values.put(key, value);
+        return (R) with(record, values.values());
+    }
+
     /** Returns a record of the same class with other values, given in order. */
     public static Record with(Record record, Collection<?> values) {
         Class<?>[] types = Stream.of(record.getClass().getRecordComponents())

@@ -221,6 +221,13 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         return evaluators.get(0) + "/" + first.metrics().first();
     }
 
+    /** Returns whether the recipe left a key to this class. */
+    boolean wasDecided(String path) {
+        return node(path)
+                .filter(value -> value.place().equals("auto of " + path))
+                .isPresent();
+    }
+
     Optional<YamlNode> node(String path) {
         return YamlPath.parse(path).flatMap(steps -> steps.in(recipe));
     }

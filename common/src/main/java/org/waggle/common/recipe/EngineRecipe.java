@@ -48,6 +48,13 @@ public record EngineRecipe(
         @Doc("Recomputes activations in the backward pass, which saves memory and takes about a third longer.")
         boolean gradientCheckpointing,
 
+        @Later
+        @Default("auto")
+        @Doc("What stays in host memory instead of on the GPU: none, activations (the checkpointed layer inputs), base"
+                + " (also a LoRA base model; generation then needs vLLM) or auto (the least that fits). Requires"
+                + " gradient checkpointing. Does not affect gradients.")
+        Offload offload,
+
         @Default("1024") @Doc("Chunk size of the LM head in tokens, which limits the memory for logits.")
         int headChunkTokens,
 
@@ -55,6 +62,13 @@ public record EngineRecipe(
         @Doc("Compute precision. bfloat16 is mixed precision, with float32 master weights, gradients and optimizer"
                 + " state. CPUs without bfloat16 instructions compute in float32 on the rounded weights.")
         Precision precision,
+
+        @Later("exact")
+        @Default("auto")
+        @Doc("Weights for generation on x86 CPUs that compute in float32. float16 rounds the large matrices, which"
+                + " halves their copy and decodes faster, but is slow to prepare. auto uses float16 with LoRA, and"
+                + " exact otherwise. Gradients always use the exact weights.")
+        DecodingPrecision decodingWeights,
 
         @Default("30")
         @Doc("Timeout in seconds for one component call, such as scoring a group. The run fails if it is exceeded.")
@@ -85,6 +99,11 @@ public record EngineRecipe(
         Check.that(microBatchTokens >= 1, "micro-batch-tokens", microBatchTokens, "must be >= 1");
         Check.that(headChunkTokens >= 1, "head-chunk-tokens", headChunkTokens, "must be >= 1");
         Check.that(componentTimeoutSeconds >= 1, "component-timeout-seconds", componentTimeoutSeconds, "must be >= 1");
+        Check.that(
+                gradientCheckpointing || !offload.movesActivations(),
+                "offload",
+                Names.of(offload),
+                "requires gradient-checkpointing: true");
         stateReplicas = StateReplicas.validated(stateReplicas);
     }
 }

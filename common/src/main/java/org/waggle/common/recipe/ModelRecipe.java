@@ -137,11 +137,29 @@ public sealed interface ModelRecipe extends Serializable {
             @Default("''")
             @Doc("EOS token in place of the tokenizer's, such as <|im_end|> for a base model with a ChatML template."
                     + " Generation stops at it. Saved with the model.")
-            String eosToken)
+            String eosToken,
+
+            @Later
+            @Default("auto")
+            @Doc(
+                    "Quantization of the frozen linear layers: nf4 (4 bits; training needs an adapter), none, or auto (as the"
+                            + " folder is stored, or its adapter was trained).")
+            Quantization quantization)
             implements ModelRecipe {
         /** Checks that a path is there. */
         public Pretrained {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
+        }
+
+        /** Keeps the folder's quantization. */
+        public Pretrained(
+                String path,
+                PromptRecipe prompts,
+                AdapterRecipe adapter,
+                EncoderInput input,
+                boolean truncate,
+                String eosToken) {
+            this(path, prompts, adapter, input, truncate, eosToken, Quantization.AUTO);
         }
 
         /** Keeps the tokenizer's EOS token. */

@@ -304,7 +304,7 @@ public record Recipe(
                 other,
                 new ScheduledRecipe.None(),
                 trackers,
-                samples ? rollouts : new RolloutsRecipe.Local(),
+                some.stream().anyMatch(new Generation(this)::usesRollouts) ? rollouts : new RolloutsRecipe.Local(),
                 some);
     }
 

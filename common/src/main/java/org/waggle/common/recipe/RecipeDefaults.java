@@ -2,10 +2,13 @@ package org.waggle.common.recipe;
 
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.common.data.Choice;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DefaultKeys.Undecided;
@@ -37,6 +40,23 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         NodeInheritance.fill(recipe);
         Type type = RecipeSchema.key(Recipe.class, NODES).component().getGenericType();
         YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
+    }
+
+    /** Decides what needs a valid recipe: the settings that depend on its memory plan, and its models' revisions. */
+    Recipe finish(Recipe recipe, YamlNode root) {
+        Recipe pinned =
+                (Recipe) new RecordReader(schema, new RevisionPinning(recipe, around)).read(Recipe.class, root, "");
+        Choices choices = new Choices(root, schema, records, around);
+        Map<Choice, String> open =
+                new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
+        open.values().removeIf(key -> !choices.wasDecided("engine." + key));
+        if (open.isEmpty() || !around.cluster().hasGpus()) {
+            return pinned;
+        }
+        EngineRecipe engine = around.fitted(recipe, open.keySet());
+        open.forEach((choice, key) -> around.decided(
+                "engine." + key, String.valueOf(Records.values(engine).get(key)), choice.meaning()));
+        return Records.with(pinned, "engine", engine);
     }
 
     /** Completes a part of a recipe that stands by itself. */

@@ -88,10 +88,7 @@ public final class RecipeReader {
         }
         requireUsable(use.apply(recipe), root);
         // Last, because trying the recipe has downloaded its models.
-        return defaults == null
-                ? recipe
-                : (Recipe) new RecordReader(schema, new RevisionPinning(recipe, defaults.around()))
-                        .read(Recipe.class, root, "");
+        return defaults == null ? recipe : defaults.finish(recipe, root);
     }
 
     /**

@@ -19,7 +19,8 @@ record RevisionPinning(Recipe recipe, Surroundings around) implements UnaryOpera
                     model.adapter(),
                     model.input(),
                     model.truncate(),
-                    model.eosToken());
+                    model.eosToken(),
+                    model.quantization());
         }
         return component instanceof Reward reward
                 ? reward.asking(name -> recipe.models().containsKey(name) ? name : around.pinned(name))

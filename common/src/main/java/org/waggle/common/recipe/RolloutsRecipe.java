@@ -11,9 +11,11 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resource;
+import org.waggle.common.spi.Sampler;
 
-/** Where RL phases sample their completions. */
+/** Where RL phases sample their completions; {@link Generation} says when evaluators follow. */
 public sealed interface RolloutsRecipe extends Component {
     /** Returns the number of steps by which sampling runs ahead of training. */
     default int staleness() {
@@ -72,6 +74,9 @@ public sealed interface RolloutsRecipe extends Component {
         /** vLLM raises lower temperatures to this one. */
         private static final double LOWEST_TEMPERATURE = 0.01;
 
+        /** vLLM rejects higher ones. */
+        private static final double HIGHEST_TEMPERATURE = 2;
+
         /** Validates every key, and removes a trailing {@code /v1} from the URLs. */
         public Vllm {
             urls = urls.stream()
@@ -127,18 +132,18 @@ public sealed interface RolloutsRecipe extends Component {
         @Override
         public List<String> contradictions(Recipe recipe) {
             List<String> found = new ArrayList<>();
-            List<PhaseRecipe> sampling = recipe.phases().stream()
-                    .filter(phase -> phase.sampling().isPresent())
-                    .toList();
+            Generation generation = new Generation(recipe);
+            List<PhaseRecipe> sampling =
+                    recipe.phases().stream().filter(generation::usesRollouts).toList();
             List<String> models =
                     sampling.stream().map(PhaseRecipe::model).distinct().toList();
             if (models.isEmpty()) {
                 found.add(
-                        "Invalid rollouts: vllm (must be local: no phase samples completions, and evaluators do not use servers)");
+                        "Invalid rollouts: vllm (must be local: no phase samples completions, and nothing is evaluated)");
             }
             if (models.size() > 1) {
                 found.add(
-                        "Invalid rollouts: vllm (must be local when phases sample from several models, %s: a server holds one)"
+                        "Invalid rollouts: vllm (must be local when phases or evaluators sample from several models, %s: a server holds one)"
                                 .formatted(models));
             }
             if (recipe.nodes().size() > 1 || !(recipe.exchange() instanceof ExchangeRecipe.None)) {
@@ -147,13 +152,29 @@ public sealed interface RolloutsRecipe extends Component {
             sampling.forEach(phase -> phase.sampling()
                     .flatMap(Vllm::unsupported)
                     .ifPresent(why -> found.add("Invalid phases.%s.sampler: %s".formatted(phase.name(), why))));
+            if (generation.evaluatesOnServers()) {
+                recipe.evaluators()
+                        .forEach((name, evaluator) -> unsupported(evaluator)
+                                .ifPresent(why -> found.add("Invalid evaluators.%s: %s".formatted(name, why))));
+            }
             return found;
+        }
+
+        private static Optional<String> unsupported(Evaluator evaluator) {
+            return evaluator.search().filter(Sampler::needsDecodingSession).isPresent()
+                    ? Optional.of(
+                            "its sampler controls decoding token by token, but this run evaluates on its vLLM servers (use another sampler or evaluator)")
+                    : unsupported(evaluator.sampling());
         }
 
         private static Optional<String> unsupported(SamplingSettings settings) {
             if (settings.minP() > 0 && settings.topP() < 1) {
                 return Optional.of(
                         "both top-p and min-p (must set at most one with vLLM, which applies them in the opposite order)");
+            }
+            if (settings.temperature() > HIGHEST_TEMPERATURE) {
+                return Optional.of("temperature %s (must be <= %s with vLLM)"
+                        .formatted(settings.temperature(), HIGHEST_TEMPERATURE));
             }
             return settings.temperature() > 0 && settings.temperature() < LOWEST_TEMPERATURE
                     ? Optional.of("temperature %s (must be 0 or >= %s with vLLM)"

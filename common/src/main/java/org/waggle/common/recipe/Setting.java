@@ -57,6 +57,12 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             phase("num-generations", int.class, "allocator.group-size", "Completions per prompt."),
             MAX_TOKENS,
             LORA,
+            new Setting(
+                    List.of("quantization"),
+                    String.class,
+                    Scope.MODEL,
+                    List.of("quantization"),
+                    "Quantization of the frozen base under LoRA: nf4 (QLoRA) or none."),
             phase("temperature", double.class, "sampler.temperature", "Sampling temperature."),
             phase("top-p", double.class, "sampler.top-p", "Nucleus sampling threshold; 1 disables it."),
             phase("top-k", int.class, "sampler.top-k", "Sample from the k most likely tokens; 0 disables it."),

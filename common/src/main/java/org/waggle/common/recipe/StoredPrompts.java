@@ -34,10 +34,27 @@ public final class StoredPrompts {
      * @param node name of a node, or of a model in a run without nodes
      */
     public static Optional<PromptRecipe> ofRun(String source, String yaml, String node) {
+        return model(source, yaml, node).flatMap(StoredPrompts::prompts);
+    }
+
+    /** Returns the folder or Hub id that a node's model started from, as {@link #ofRun}; empty for random weights. */
+    public static Optional<String> sourceOfRun(String source, String yaml, String node) {
+        return model(source, yaml, node)
+                .filter(model -> text(model, "type").equals("pretrained"))
+                .map(model -> text(model, "path"));
+    }
+
+    private static String text(YamlNode parent, String key) {
+        return YamlPath.child(parent, key)
+                .map(value -> (String) ScalarReader.read(String.class, value, key))
+                .orElse("");
+    }
+
+    private static Optional<YamlNode> model(String source, String yaml, String node) {
         YamlNode recipe = RecipeReader.parsed(source, yaml);
         String model = modelOf(recipe, "nodes", node);
         // A model of type copy has the settings of its original.
-        return entry(recipe, "models", modelOf(recipe, "models", model)).flatMap(StoredPrompts::prompts);
+        return entry(recipe, "models", modelOf(recipe, "models", model));
     }
 
     /** Returns {@code task.columns} of a recipe, by role; empty for a task without columns. */

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import org.waggle.common.data.Choice;
 
 /** What a short recipe leaves to the place where it runs, and to the files that it names. */
 public interface Surroundings {
@@ -79,6 +81,11 @@ public interface Surroundings {
     /** What is in which column of what a query makes of a run's samples. */
     Map<String, String> columnsOfSamples(String sql);
 
-    /** Is told each decision: path of the key, its value as YAML, and how it was decided. */
+    /** Returns the engine settings of a recipe on GPUs, with those of the open choices lowered until it fits. */
+    default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        return recipe.engine();
+    }
+
+    /** Is told each decision: path of the key, its value as YAML, and how it was decided. A later one replaces it. */
     default void decided(String key, String value, String rule) {}
 }

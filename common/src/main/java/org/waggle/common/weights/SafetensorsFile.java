@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
@@ -93,6 +94,16 @@ public final class SafetensorsFile implements Closeable {
             fill(header.dataBegin() + begin, target);
             return target;
         });
+    }
+
+    /** See {@link WeightFiles#region}. */
+    Optional<FileRegion> region(Entry entry) {
+        long begin = header.dataBegin() + entry.begin();
+        Dtype dtype = entry.spec().dtype();
+        return "file".equals(path.toUri().getScheme()) && begin % dtype.bytes() == 0
+                ? Optional.of(
+                        new FileRegion(path.toUri().getPath(), header.dataBegin() + header.dataBytes(), begin, dtype))
+                : Optional.empty();
     }
 
     private void fill(long position, ByteBuffer target) throws IOException {

@@ -35,6 +35,8 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
     /** Bytes that are read at most: some 300,000 tensors. The format allows 100,000,000. */
     private static final long LARGEST = 1 << 25;
 
+    private static final LastParsed<SafetensorsHeader> HEADER = new LastParsed<>();
+
     private static final String METADATA = "__metadata__";
 
     /** Types of the format that no {@link Dtype} stands for. */
@@ -51,6 +53,10 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
 
     static SafetensorsHeader read(Path path, FSDataInputStream in, long fileBytes) {
         byte[] json = Storage.reading(path, () -> json(path, in, fileBytes));
+        return HEADER.of(List.of(fileBytes, ByteBuffer.wrap(json)), () -> checked(path, json, fileBytes));
+    }
+
+    private static SafetensorsHeader checked(Path path, byte[] json, long fileBytes) {
         SortedMap<String, Entry> entries = parse(path, json);
         long begin = LENGTH_BYTES + (long) json.length;
         long end = lastByte(path, entries);

@@ -5,12 +5,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
@@ -19,8 +19,8 @@ import org.waggle.common.storage.Storage;
 
 /**
  * Weights in Hugging Face layout: one file, such as {@code model.safetensors}, or several beside each other with an
- * index. Values come as float32, widened exactly, through a buffer of 1 MiB, whatever the size of the files. Of one
- * thread.
+ * index. Values come as float32, widened exactly, through a buffer of 1 MiB, whatever the size of the files. Several
+ * threads may read.
  */
 public final class WeightFiles implements Closeable {
     /** Name of the file with a model's weights. */
@@ -39,11 +39,13 @@ public final class WeightFiles implements Closeable {
     private static final int COMPARED = 1 << 20;
     private static final int CHUNK_BYTES = 1 << 20;
     private static final long LARGEST_INDEX_BYTES = 1 << 25;
+    private static final long KEPT_INDEX_BYTES = 1 << 18;
+    private static final LastParsed<JsonNode> LARGE_INDEX = new LastParsed<>();
 
     private final Storage storage;
     private final Path single;
     private final Optional<JsonNode> fileOfTensor;
-    private final Map<String, SafetensorsFile> open = new HashMap<>();
+    private final Map<String, SafetensorsFile> open = new ConcurrentHashMap<>();
 
     private WeightFiles(Storage storage, Path single, Optional<JsonNode> fileOfTensor) {
         this.storage = storage;
@@ -95,6 +97,17 @@ public final class WeightFiles implements Closeable {
         }
     }
 
+    /** Fills the rest of a buffer with the bytes of a tensor of any type, from its byte {@code first} on. */
+    public void readBytes(String tensor, long first, ByteBuffer target) {
+        SafetensorsFile file = file(tensor);
+        file.read(file.entry(tensor).begin() + first, target);
+    }
+
+    /** Returns the file that holds a tensor. */
+    public Path pathOf(String tensor) {
+        return path(name(tensor));
+    }
+
     /** Names of all tensors. */
     public Set<String> names() {
         Set<String> names = new TreeSet<>();
@@ -109,6 +122,19 @@ public final class WeightFiles implements Closeable {
         return fileOfTensor.isEmpty()
                 ? List.of(single.getName())
                 : names().stream().map(this::name).distinct().sorted().toList();
+    }
+
+    /** Returns the path, size and modification time of each file, which tell replaced weights apart. */
+    public List<String> versions() {
+        return fileNames().stream()
+                .map(this::path)
+                .map(file -> "%s %d %s".formatted(file, storage.length(file), storage.writtenMillis(file)))
+                .toList();
+    }
+
+    /** Returns where a floating-point tensor is, if its file is local and it is aligned. */
+    public Optional<FileRegion> region(String tensor) {
+        return file(tensor).region(entry(tensor));
     }
 
     /** True if there is such a tensor. */
@@ -164,7 +190,7 @@ public final class WeightFiles implements Closeable {
         if (!Widening.isExact(entry.spec().dtype())) {
             throw RunException.input(
                     "Cannot read %s: %s is %s (supported: F32, BF16, F16)",
-                    path(name(tensor)), tensor, entry.spec().dtype());
+                    pathOf(tensor), tensor, entry.spec().dtype());
         }
         return entry;
     }
@@ -209,6 +235,12 @@ public final class WeightFiles implements Closeable {
             throw RunException.input(
                     "Cannot read %s: it has %d bytes (must be at most %d)", index, bytes, LARGEST_INDEX_BYTES);
         }
+        return bytes < KEPT_INDEX_BYTES
+                ? parsedMap(storage, index)
+                : LARGE_INDEX.of(List.of(index, bytes, storage.writtenMillis(index)), () -> parsedMap(storage, index));
+    }
+
+    private static JsonNode parsedMap(Storage storage, Path index) {
         try {
             JsonNode map = Json.parse(storage.read(index)).path(WEIGHT_MAP);
             if (map.isObject()) {

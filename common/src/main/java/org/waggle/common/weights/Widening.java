@@ -35,7 +35,7 @@ final class Widening {
         }
     }
 
-    private static float half(short bits) {
+    static float half(short bits) {
         int exponent = (bits >> HALF_FRACTION_BITS) & HALF_LARGEST_EXPONENT;
         int fraction = bits & ((1 << HALF_FRACTION_BITS) - 1);
         float sign = bits < 0 ? -1 : 1;

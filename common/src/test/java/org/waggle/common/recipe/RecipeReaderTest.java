@@ -17,6 +17,28 @@ class RecipeReaderTest {
     private final RecipeText sound = RecipeText.sound();
 
     @Test
+    void readsTheEngineWithTheFormerValuesOfAbsentKeys() {
+        assertThat(sound.read().engine())
+                .isEqualTo(new EngineRecipe(
+                        2,
+                        1,
+                        2,
+                        1,
+                        2,
+                        GradientTransport.FLOAT32,
+                        64,
+                        4096,
+                        false,
+                        Offload.AUTO,
+                        1024,
+                        Precision.FLOAT32,
+                        DecodingPrecision.EXACT,
+                        10,
+                        PlacementRecipe.AUTO,
+                        "2"));
+    }
+
+    @Test
     void readsEveryKindOfValue() {
         Recipe recipe = sound.read();
 
@@ -30,22 +52,6 @@ class RecipeReaderTest {
         assertThat(recipe.evaluators())
                 .isEqualTo(Map.of(
                         "held-out", new TestPlugin.PassAtK(256, List.of(1, 4), new SamplingSettings(1, 0, 1, 0, 8))));
-        assertThat(recipe.engine())
-                .isEqualTo(new EngineRecipe(
-                        2,
-                        1,
-                        2,
-                        1,
-                        2,
-                        GradientTransport.FLOAT32,
-                        64,
-                        4096,
-                        false,
-                        1024,
-                        Precision.FLOAT32,
-                        10,
-                        PlacementRecipe.AUTO,
-                        "2"));
         assertThat(recipe.checkpoints()).isEqualTo(new CheckpointRecipe(10, 2, "held-out/pass@1", 0));
         ScheduleRecipe constant = new ScheduleRecipe(ScheduleRecipe.Shape.CONSTANT, 5, 1);
         assertThat(recipe.phases().get(0))

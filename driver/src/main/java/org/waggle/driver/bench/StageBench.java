@@ -36,6 +36,9 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
     /** Share of the time of a pass for all weights. */
     private static final double ADAPTER_COST = 0.85;
 
+    /** Multiple of the time of decoding with the base alone. */
+    private static final double ADAPTER_DECODING_COST = 1.15;
+
     private static final double GIGA = 1e9;
     private static final String SPEED = "tokens/s";
 
@@ -57,19 +60,29 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
                 speed,
                 engine.products(trained, (int) (trained * work.scored() / work.tokens())) / PASSES));
         if (lanes == 1) {
-            rows.accept(BenchRow.share(
-                    name("the same for an adapter, of that"), ofAdapter(timer), SPEED, speed, 1 / ADAPTER_COST));
+            adapter(timer, speed, rows);
         }
     }
 
-    /** Speed of a pass that trains a low-rank adapter of all matrices alone. */
-    private double ofAdapter(LaneTimer timer) {
-        Lora lora = new Lora(RANK, RANK, LoraTargets.of(policy.policy().shape()).allLinear());
-        int values =
-                Math.toIntExact(AdapterLayout.of(policy.policy().shape(), lora).size());
-        try (Policy adapted =
-                policy.policy().adapted(lora, sink -> sink.fill(0, ByteBuffer.allocate(values * Float.BYTES)))) {
-            return work.tokensPerSecond(adapted, timer);
+    /** Compares training and decoding with an adapter on all matrices against the same without it. */
+    private void adapter(LaneTimer timer, double trainingSpeed, Consumer<BenchRow> rows) {
+        Policy base = policy.policy();
+        Lora lora = new Lora(RANK, RANK, LoraTargets.of(base.shape()).allLinear());
+        int values = Math.toIntExact(AdapterLayout.of(base.shape(), lora).size());
+        DecodingBenchmark decoding = new DecodingBenchmark(SEQUENCES, BenchWork.PROMPT_TOKENS, work.completionTokens());
+        try (Policy adapted = base.adapted(lora, sink -> sink.fill(0, ByteBuffer.allocate(values * Float.BYTES)))) {
+            rows.accept(BenchRow.share(
+                    name("the same for an adapter, of that"),
+                    work.tokensPerSecond(adapted, timer),
+                    SPEED,
+                    trainingSpeed,
+                    1 / ADAPTER_COST));
+            rows.accept(BenchRow.share(
+                    name("decoding with an adapter, of the base alone"),
+                    decoding.speed(adapted, policy.tokenizer(), timer),
+                    SPEED,
+                    decoding.speed(base, policy.tokenizer(), timer),
+                    1 / ADAPTER_DECODING_COST));
         }
     }
 

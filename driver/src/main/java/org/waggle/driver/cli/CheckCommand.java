@@ -12,11 +12,15 @@ import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeSecrets;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.run.DataCheck;
 import org.waggle.driver.run.RunPlan;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.TrialEpisodes;
+import org.waggle.driver.spark.GpuSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -91,18 +95,24 @@ final class CheckCommand implements Callable<Integer> {
         }
         Recipe read = RecipeOptions.tried(text, parts.with(recipes.overrides(), storage), around);
         printRedacted(read);
-        System.out.print(Secrets.redact(around.decisions() + RunPlan.of(read, storage)));
+        PlacedRun placed = PlacedRun.promised(RunMemory.of(read, storage), spark.conf());
+        System.out.print(Secrets.redact(around.decisions() + RunPlan.of(placed, storage)));
         System.out.print(RunPlan.processor(read, storage));
         System.out.print(RunPlan.servers(read));
-        if (spark.isLocal()) {
-            System.out.print(RunPlan.state(read, storage));
-        }
         tryData(read, storage);
         // Last, so that a recipe for a cluster can be read and its data tried on any machine.
-        if (spark.isLocal()) {
-            RunPlan.memory(read, storage).requireRoom(read);
-        }
+        requireMemory(new MemoryCheck(placed));
         return 0;
+    }
+
+    private void requireMemory(MemoryCheck memory) {
+        if (!GpuSize.isAssumed(spark.conf())) {
+            memory.requireGpu();
+        }
+        // A stated GPU may be that of another machine.
+        if (spark.isLocal() && !spark.conf().contains(GpuSize.SETTING)) {
+            memory.requireMachine();
+        }
     }
 
     private void tryData(Recipe read, Storage storage) {

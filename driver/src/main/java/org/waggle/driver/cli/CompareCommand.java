@@ -27,7 +27,7 @@ import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,8 +66,7 @@ final class CompareCommand implements Callable<Integer> {
             throw RunException.input("Invalid command: compare takes its seeds from %s (omit --seed)", arms);
         }
         String text = RecipeOptions.text(arms);
-        RunSurroundings around = spark.surroundings();
-        Storage storage = around.storage();
+        Storage storage = spark.storage();
         RecipeReader reader = new RecipeReader(RecipeOptions.components());
         ArmsFile given = reader.read(ArmsFile.class, arms.toString(), text, read -> Optional.empty());
         org.apache.hadoop.fs.Path root = storage.qualified(run == null ? "runs/" + given.name() : run);
@@ -76,10 +75,19 @@ final class CompareCommand implements Callable<Integer> {
             compareJobs(given, root, text);
             return 0;
         }
-        ArmRecipes read = new ArmRecipes(recipes, around, new org.apache.hadoop.fs.Path(root, "recipes"));
-        ArmsFile file = reader.read(ArmsFile.class, arms.toString(), text, it -> objection(it, read));
+        try (LazySpark cluster = spark.lazily(given.name())) {
+            ArmRecipes read = new ArmRecipes(
+                    recipes, spark.surroundings(cluster), new org.apache.hadoop.fs.Path(root, "recipes"));
+            ArmsFile file = reader.read(ArmsFile.class, arms.toString(), text, it -> objection(it, read));
+            compare(cluster, file, read, root, text);
+        }
+        return 0;
+    }
+
+    private void compare(
+            LazySpark cluster, ArmsFile file, ArmRecipes read, org.apache.hadoop.fs.Path root, String text) {
         try (StopNotice notice = new StopNotice("Resume with: " + again());
-                JavaSparkContext context = spark.open(file.name())) {
+                JavaSparkContext context = cluster.context()) {
             read.keep();
             ArmRuns runner = new ArmRuns(
                     context,
@@ -90,7 +98,6 @@ final class CompareCommand implements Callable<Integer> {
             write(new ComparisonReport(Comparison.run(file, runner)), root, text);
             notice.finished();
         }
-        return 0;
     }
 
     private void compareJobs(ArmsFile file, org.apache.hadoop.fs.Path root, String text) {

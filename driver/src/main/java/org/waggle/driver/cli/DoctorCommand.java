@@ -7,15 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.doctor.Doctor;
 import org.waggle.driver.doctor.Finding;
-import org.waggle.driver.memory.MemoryNeed;
-import org.waggle.driver.run.RunPlan;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.run.LazySpark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,25 +56,31 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Storage storage = spark.storage();
-        Optional<Record> read = Optional.ofNullable(recipe).map(source -> read(RecipeText.of(source, storage)));
-        Optional<Recipe> phases = read.filter(Recipe.class::isInstance).map(Recipe.class::cast);
-        Optional<MemoryNeed> need = phases.map(it -> RunPlan.memory(it, storage));
-        String folder = run == null ? "runs/" + phases.map(Recipe::name).orElse("doctor") : run;
-        Path beside = storage.qualified(folder).getParent();
-        try (JavaSparkContext context = spark.open("doctor")) {
-            List<Finding> findings = Doctor.examine(context, beside, read, need);
-            System.out.print(json ? json(findings) : table(findings));
-            return findings.stream().anyMatch(it -> it.verdict() == Finding.Verdict.FAILED)
-                    ? FailureKind.RESOURCE.exitCode()
-                    : 0;
+        try (LazySpark cluster = spark.lazily("doctor")) {
+            return examine(cluster);
         }
     }
 
-    private Record read(RecipeText text) {
+    private int examine(LazySpark cluster) {
+        Storage storage = spark.storage();
+        Optional<Record> read =
+                Optional.ofNullable(recipe).map(source -> read(RecipeText.of(source, storage), cluster));
+        Optional<Recipe> phases = read.filter(Recipe.class::isInstance).map(Recipe.class::cast);
+        Optional<RunMemory> need = phases.map(it -> RunMemory.of(it, storage));
+        String folder = run == null ? "runs/" + phases.map(Recipe::name).orElse("doctor") : run;
+        Path beside = storage.qualified(folder).getParent();
+
+        List<Finding> findings = Doctor.examine(cluster.context(), beside, read, need);
+        System.out.print(json ? json(findings) : table(findings));
+        return findings.stream().anyMatch(it -> it.verdict() == Finding.Verdict.FAILED)
+                ? FailureKind.RESOURCE.exitCode()
+                : 0;
+    }
+
+    private Record read(RecipeText text, LazySpark cluster) {
         return text.isJob()
                 ? new JobLauncher(spark).read(text, recipes.overrides())
-                : RecipeOptions.tried(text, recipes.overrides(), spark.surroundings());
+                : RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster));
     }
 
     private static String table(List<Finding> findings) {

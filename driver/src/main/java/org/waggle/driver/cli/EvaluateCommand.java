@@ -25,7 +25,6 @@ import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
 import org.waggle.executor.inference.InferenceModel;
-import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -115,7 +114,7 @@ final class EvaluateCommand implements Callable<Integer> {
         }
         RunFolders folders = new RunFolders(spark.storage());
         Recipe read = judged(source, folders, recipe(source, folders));
-        Model model = new ModelLoader(spark.storage()).readFor(read, source, choice.choice());
+        Model model = choice.readFor(read, spark.storage(), source);
         if (read.evaluators().isEmpty()) {
             throw RunException.input("Missing value: evaluators (the recipe defines none)");
         }

@@ -6,9 +6,9 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.model.ExportDtype;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelExport;
-import org.waggle.executor.model.SavedSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Exports a model in Hugging Face format.",
-            "Writes the float32 master weights, regardless of the training precision. A LoRA",
-            "adapter is merged into its base model."
+            "By default, writes the float32 master weights, and merges a LoRA adapter into",
+            "its base model."
         },
         footer = {"", "Example: waggle export runs/smollm2-dpo --out models/smollm2-dpo"})
 final class ExportCommand implements Callable<Integer> {
@@ -33,6 +33,16 @@ final class ExportCommand implements Callable<Integer> {
     @Option(names = "--out", required = true, paramLabel = "DIR", description = "Output folder; must not exist.")
     private String out = "";
 
+    @Option(
+            names = "--dtype",
+            paramLabel = "TYPE",
+            description =
+                    "float32 (default), bfloat16, float16, or base for that of the model that training started from.")
+    private String dtype = "float32";
+
+    @Option(names = "--adapter-only", description = "Write the LoRA adapter in PEFT's format instead of merging it.")
+    private boolean adapterOnly;
+
     @Mixin
     private ModelOptions choice = new ModelOptions();
 
@@ -40,13 +50,13 @@ final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         Storage storage = Storages.open();
         Path folder = storage.qualified(out);
-        ModelExport export = new ModelExport(storage, folder);
+        ModelExport.Contents contents = adapterOnly ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
+        ModelExport export = new ModelExport(storage, folder, ExportDtype.parse(dtype), contents);
         export.check();
         InferenceModel saved = choice.read(storage, source);
         Model model = saved.model();
         model.hints().forEach(ModelOptions::printHint);
-        export.write(model);
-        new SavedSettings(storage, folder).saveColumns(saved.columns());
+        export.write(model, settings -> settings.saveColumns(saved.columns())).ifPresent(ModelOptions::printHint);
         if (ClassifierConfig.of(model.spec().files()).scoredToken() == ScoredToken.END_OF_TURN) {
             ModelOptions.printHint(
                     "this reward model is trained at the token that ends the completion; in transformers, remove what the chat template appends after that token");

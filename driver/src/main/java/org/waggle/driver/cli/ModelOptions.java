@@ -1,10 +1,14 @@
 package org.waggle.driver.cli;
 
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.QuantizedModels;
 import picocli.CommandLine.Option;
 
 /** Which of the models of a run a command works with. */
@@ -18,7 +22,13 @@ final class ModelOptions {
     @Option(names = "--node", paramLabel = "NAME", description = "Swarm node whose model to load (default: the first).")
     private @Nullable String node;
 
-    ModelChoice choice() {
+    @Option(
+            names = "--quantization",
+            paramLabel = "TYPE",
+            description = "Quantization of the base model: nf4 or none (default: as it is stored, or was in training).")
+    private Quantization quantization = Quantization.AUTO;
+
+    private ModelChoice choice() {
         return new ModelChoice(checkpoint, node);
     }
 
@@ -29,7 +39,12 @@ final class ModelOptions {
 
     /** Reads the chosen model of a run, or the model in a folder. */
     InferenceModel read(Storage storage, String source) {
-        return new ModelLoader(storage).read(source, choice());
+        return new ModelLoader(storage).read(source, choice()).in(quantization);
+    }
+
+    /** As {@link #read}, with a recipe's prompt settings. */
+    Model readFor(Recipe recipe, Storage storage, String source) {
+        return QuantizedModels.of(new ModelLoader(storage).readFor(recipe, source, choice()), quantization);
     }
 
     static void printHint(String hint) {

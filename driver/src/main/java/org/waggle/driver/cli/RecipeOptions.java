@@ -47,15 +47,7 @@ final class RecipeOptions {
         return all;
     }
 
-    /**
-     * A recipe that is to be run, with its models and its first problems tried.
-     *
-     * @param source as {@link RecipeText} takes it
-     */
-    Recipe tried(String source, RunSurroundings around) {
-        return tried(RecipeText.of(source, around.storage()), overrides(), around);
-    }
-
+    /** A recipe that is to be run, with its models and its first problems tried. */
     static Recipe tried(RecipeText recipe, List<String> overrides, RunSurroundings around) {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));

@@ -10,6 +10,7 @@ import org.waggle.common.checkpoint.SeriesFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.Screen;
 import org.waggle.driver.series.Outcome;
 import org.waggle.driver.series.RecipeTexts;
@@ -73,13 +74,21 @@ final class ScheduledCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        RecipeText text = RecipeText.of(recipe, spark.storage());
+        String name = RecipeOptions.given(text, recipes.overrides(), spark.surroundings())
+                .name();
+        try (LazySpark cluster = spark.lazily(name)) {
+            return run(cluster, RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster)));
+        }
+    }
+
+    private int run(LazySpark cluster, Recipe read) {
         Storage storage = spark.storage();
-        Recipe read = recipes.tried(recipe, spark.surroundings());
         // Before anything is made.
         RecipeTexts.settings(read);
         SeriesFolder folder = new SeriesFolder(storage.qualified(series == null ? "runs/" + read.name() : series));
         try (StopNotice notice = new StopNotice("Run the same command again to resume.");
-                JavaSparkContext context = spark.open(read.name())) {
+                JavaSparkContext context = cluster.context()) {
             Series runs = new Series(
                     context,
                     folder,

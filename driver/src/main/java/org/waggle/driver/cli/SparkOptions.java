@@ -8,6 +8,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.spark.SparkSessions;
@@ -85,6 +86,18 @@ final class SparkOptions {
     /** What is around a run that is started with these options. */
     RunSurroundings surroundings() {
         return new RunSurroundings(storage(), conf());
+    }
+
+    /**
+     * As {@link #surroundings()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
+     */
+    RunSurroundings surroundings(LazySpark spark) {
+        return new RunSurroundings(storage(), conf(), () -> {
+            long bytes = Hardware.ofExecutor(spark.context()).gpu();
+            // Without a running session, a later look at a table would start one and stop this context with it.
+            SparkSession.builder().getOrCreate();
+            return bytes;
+        });
     }
 
     /** Returns the settings that a session will have. */

@@ -9,6 +9,9 @@ import org.waggle.executor.model.RunFolders;
 final class Storages {
     private static final String HADOOP = "spark.hadoop.";
 
+    /** Hadoop's XML files, which take longer to parse than their settings take to copy. */
+    private static final Configuration DEFAULTS = new Configuration();
+
     private Storages() {}
 
     static Storage open() {
@@ -22,7 +25,9 @@ final class Storages {
      * @param settings Spark settings that win over both
      */
     static Storage open(Map<String, String> settings) {
-        Configuration hadoop = new Configuration();
+        // Hadoop parses on first use, and again when a library adds a file. Otherwise each copy would do so.
+        DEFAULTS.size();
+        Configuration hadoop = new Configuration(DEFAULTS);
         System.getProperties().forEach((key, value) -> set(hadoop, String.valueOf(key), String.valueOf(value)));
         settings.forEach((key, value) -> set(hadoop, key, value));
         return new Storage(hadoop);

@@ -20,6 +20,7 @@ import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
+import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.Screen;
 import org.waggle.driver.run.TrainingRun;
@@ -116,12 +117,20 @@ final class TrainCommand implements Callable<Integer> {
         }
         List<String> overrides = parts.with(recipes.overrides(), storage);
         GivenRecipe given = RecipeOptions.given(text, overrides, around);
+        try (LazySpark cluster = spark.lazily(given.name())) {
+            begin(cluster, text, overrides, given, goesOn);
+        }
+    }
+
+    private void begin(LazySpark cluster, RecipeText text, List<String> overrides, GivenRecipe given, boolean goesOn) {
+        RunSurroundings around = spark.surroundings(cluster);
+        Storage storage = around.storage();
         RunFolder wanted = new RunFolder(storage.qualified(run == null ? "runs/" + given.name() : run));
         if (!goesOn) {
             Recipe read = RecipeOptions.tried(text, overrides, around);
             RunFolder folder = run == null && !given.isNamed() ? wanted.free(storage) : wanted;
             RunFolder.refuseTaken(storage, folder.root());
-            train(read, context -> prepared(context, read, folder, given), folder, Lease::acquire);
+            train(cluster, read, context -> prepared(context, read, folder, given), folder, Lease::acquire);
             return;
         }
         // The same recipe goes on with its run, wherever that is: what it leaves open was decided then.
@@ -132,6 +141,7 @@ final class TrainCommand implements Callable<Integer> {
         // Asked before Spark starts too, so that another recipe is refused at once.
         requireSame(storage, wanted, read);
         train(
+                cluster,
                 read,
                 context -> {
                     requireSame(storage, wanted, read);
@@ -203,7 +213,10 @@ final class TrainCommand implements Callable<Integer> {
             new JobLauncher(spark).resume(opened, recipes.overrides(), grace);
             return;
         }
-        train(recipes.resumed(storage, opened.recipe()), any -> opened, opened, Lease::acquire);
+        Recipe read = recipes.resumed(storage, opened.recipe());
+        try (LazySpark cluster = spark.lazily(read.name())) {
+            train(cluster, read, any -> opened, opened, Lease::acquire);
+        }
     }
 
     /** How the right to write into a folder is taken. */
@@ -226,11 +239,16 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     /** Trains in a folder that is made once Spark runs: what can't start leaves no run behind. */
-    private void train(Recipe read, Function<JavaSparkContext, RunFolder> made, RunFolder folder, LeaseTaking lease) {
+    private void train(
+            LazySpark cluster,
+            Recipe read,
+            Function<JavaSparkContext, RunFolder> made,
+            RunFolder folder,
+            LeaseTaking lease) {
         String again = Shell.waggle("train", "--resume", Storage.shown(folder.root()));
         try (StopNotice notice = new StopNotice("Checkpoints are saved every %d steps. Resume with: %s"
                         .formatted(read.checkpoints().every(), again));
-                JavaSparkContext context = spark.open(read.name())) {
+                JavaSparkContext context = cluster.context()) {
             StopSignal stop = StopSignal.of(context);
             Screen screen = new Screen(System.out, Surface.detected());
             String summary = Termination.during(stop, grace, () -> {

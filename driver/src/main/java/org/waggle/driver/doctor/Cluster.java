@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.waggle.driver.memory.MemoryNeed;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
 /**
@@ -28,7 +28,7 @@ record Cluster(
         Span span,
         int left,
         Optional<String> leaseWeakness,
-        Optional<MemoryNeed> need) {
+        Optional<RunMemory> need) {
     /** A stretch of time by the driver's clock, milliseconds since 1970. */
     record Span(long from, long to) {
         /** Milliseconds that another clock is off at least, if it was read meanwhile. */

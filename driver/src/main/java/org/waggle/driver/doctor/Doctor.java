@@ -10,7 +10,7 @@ import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.doctor.Cluster.Span;
 import org.waggle.driver.doctor.Machine.Round;
-import org.waggle.driver.memory.MemoryNeed;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
@@ -27,7 +27,7 @@ public final class Doctor {
      * @return findings, in the order of a table
      */
     public static List<Finding> examine(
-            JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<MemoryNeed> need) {
+            JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         Round round = Round.begun(storage, beside);
         try {
@@ -56,7 +56,7 @@ public final class Doctor {
         return probes;
     }
 
-    private static Cluster asked(JavaSparkContext spark, Storage storage, Round round, Optional<MemoryNeed> need) {
+    private static Cluster asked(JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
         // The first question also loads what it needs; the second is short, so it bounds the clocks.
         EveryExecutor.ask(spark, () -> Machine.here(round));
         long from = System.currentTimeMillis();

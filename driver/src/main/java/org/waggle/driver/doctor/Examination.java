@@ -25,8 +25,7 @@ interface Examination {
             Examination::lease,
             Examination::clock,
             new ShuffleExamination(),
-            new MemoryExamination(),
-            new GpuMemoryExamination());
+            new MemoryExamination());
 
     /** Clocks stamp leases and logs; a lease is given up after a minute. */
     long CLOCK_WARNING_MILLIS = 2_000;

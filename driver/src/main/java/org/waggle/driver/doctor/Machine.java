@@ -15,7 +15,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.memory.MemoryNeed;
+import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
 import org.waggle.executor.engine.Libtorch;
@@ -82,7 +82,7 @@ record Machine(
                 System.currentTimeMillis(),
                 round.trip(),
                 Runtime.getRuntime().maxMemory(),
-                MemoryNeed.ofThisMachine());
+                Hardware.here(0).machine());
     }
 
     /** Returns whether libtorch sees every GPU that Spark assigned. */

@@ -1,59 +1,35 @@
 package org.waggle.driver.doctor;
 
-import static org.waggle.driver.doctor.Finding.ok;
-import static org.waggle.driver.doctor.Finding.warning;
-
 import java.util.List;
-import org.apache.spark.SparkConf;
-import org.waggle.driver.memory.MemoryNeed;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.waggle.driver.memory.Hardware;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
 
-/** Whether executors have the memory that a recipe needs, by its plan. */
+/** Compares each executor's host and device memory with a recipe's plan. */
 final class MemoryExamination implements Examination {
-    private static final double MEBIBYTE = 1 << 20;
-    private static final double OVERHEAD_FACTOR = 0.1;
-    private static final double SMALLEST_OVERHEAD = 384 * MEBIBYTE;
-
     @Override
     public List<Finding> findings(Cluster cluster) {
-        return cluster.need()
-                .map(need -> cluster.each((place, machine) -> finding(cluster, need, place, machine)))
-                .orElse(List.of());
+        return cluster.need().stream()
+                .flatMap(need -> cluster.executors().stream()
+                        .flatMap(answer -> findings(cluster, need, answer.place(), answer.value())))
+                .toList();
     }
 
-    private static Finding finding(Cluster cluster, MemoryNeed need, String place, Machine machine) {
-        int executors = Math.max(1, cluster.executors().size());
-        double heap = need.heapBytes(executors);
-        double outside = need.outsideBytes(lanes(cluster.conf(), need));
-        double room = room(cluster.conf(), machine);
-        String found = "needs %,.0f MiB of heap (has %,.0f) and %,.0f MiB off-heap (has %,.0f)"
-                .formatted(heap / MEBIBYTE, machine.heapBytes() / MEBIBYTE, outside / MEBIBYTE, room / MEBIBYTE);
-        if (heap > machine.heapBytes()) {
-            return warning("memory", place, found, "raise spark.executor.memory, or add executors");
-        }
-        return outside > room
-                ? warning(
-                        "memory",
-                        place,
-                        found,
-                        "raise spark.executor.memoryOverhead, or lower executor cores, slots or micro-batch-tokens")
-                : ok("memory", place, found);
-    }
-
-    /** Most lanes that an executor works on at once: all of a run's, if the others are busy or gone. */
-    private static int lanes(SparkConf conf, MemoryNeed need) {
-        return Math.min(conf.getInt("spark.executor.cores", need.lanes()), need.lanes());
-    }
-
-    /** Containers are killed above heap and overhead; elsewhere the machine is the limit. */
-    private static double room(SparkConf conf, Machine machine) {
-        String master = conf.get("spark.master");
-        if (!master.startsWith("yarn") && !master.startsWith("k8s")) {
-            return machine.memoryBytes() - (double) machine.heapBytes();
-        }
-        double factor = conf.getDouble("spark.executor.memoryOverheadFactor", OVERHEAD_FACTOR);
-        double otherwise = Math.max(SMALLEST_OVERHEAD, factor * machine.heapBytes());
-        return conf.contains("spark.executor.memoryOverhead")
-                ? conf.getSizeAsMb("spark.executor.memoryOverhead") * MEBIBYTE
-                : otherwise;
+    private static Stream<Finding> findings(Cluster cluster, RunMemory need, String place, Machine machine) {
+        long gpu = DeviceTests.devices(cluster.conf(), machine.sparkGpus(), machine.torchGpus()).stream()
+                .flatMapToInt(OptionalInt::stream)
+                .mapToLong(index -> machine.driverGpus().get(index).bytes())
+                .findFirst()
+                .orElse(0);
+        Hardware hardware = new Hardware(machine.heapBytes(), machine.memoryBytes(), gpu);
+        PlacedRun run = new PlacedRun(need, cluster.conf(), cluster.executors().size(), hardware);
+        return new MemoryCheck(run)
+                .results().stream()
+                        .map(result -> result.advice().isEmpty()
+                                ? Finding.ok("memory", place, result.found())
+                                : Finding.warning("memory", place, result.found(), result.advice()));
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.hadoop.ParquetFileReader;
-import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.apache.spark.api.java.function.FilterFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -82,8 +81,7 @@ public record CountedParquet(Storage storage, Path folder) {
 
     private long rows(Path file) {
         return Storage.reading(file, () -> {
-            try (ParquetFileReader reader =
-                    ParquetFileReader.open(HadoopInputFile.fromPath(file, storage.configuration(file)))) {
+            try (ParquetFileReader reader = ParquetReaders.open(storage, file)) {
                 return reader.getRecordCount();
             } catch (RuntimeException e) {
                 throw RunException.input("Cannot read %s: it is corrupt (restore the file)", Storage.shown(file));

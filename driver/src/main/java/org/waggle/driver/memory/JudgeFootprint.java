@@ -1,10 +1,18 @@
 package org.waggle.driver.memory;
 
+import static org.waggle.driver.memory.MemoryPart.mebibytes;
+
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.DecodingPrecision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.driver.memory.MemoryPart.Owner;
+import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.policy.ModelSpec;
@@ -15,47 +23,63 @@ import org.waggle.executor.reward.judge.JudgeReward;
  * The memory, in bytes, and the context that one reward model or local LLM judge needs.
  *
  * @param judge how it is opened
- * @param spec its shape
+ * @param base its shape and files
  * @param scoredTokens longest prompt and completion that it scores, in the policy's tokens
  * @param callers the LLM judge rewards that share it; empty for a reward model
  * @param groupSize most completions of one problem
  */
-record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, List<JudgeReward> callers, int groupSize) {
+record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<JudgeReward> callers, int groupSize) {
     /** A low estimate for English text. */
     private static final int BYTES_PER_TOKEN = 3;
 
     /** The built-in instructions and the chat template around a judge's question. */
     private static final int TEMPLATE_TOKENS = 128;
 
-    double weights() {
-        return (double) parameters() * judge.precision().bytes();
+    ModelSpec spec() {
+        return base.spec();
     }
 
-    /** The base of an adapter is open while the two are merged. */
-    double transientWeights() {
-        return spec.adapter() instanceof Lora ? weights() : 0;
+    /** Its weights stay loaded. A lane calls it after it has generated. */
+    List<MemoryPart> parts(Device device) {
+        WeightMemory weights = weights(device);
+        List<MemoryPart> parts = new ArrayList<>(weights.forInference());
+        if (generates()) {
+            parts.add(weights.decodingCopy(When.ALWAYS, DecodingPrecision.EXACT));
+        }
+        double lane = (device.isGpu() ? gpuLane() : lane()) + weights.expanded(Activations.RECOMPUTED);
+        parts.add(new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "scoring", lane, "").on(device));
+        return parts;
+    }
+
+    private WeightMemory weights(Device device) {
+        return new WeightMemory(base, judge.precision(), Offload.NONE, device);
+    }
+
+    JudgeFootprint with(Precision precision, ModelSpec other) {
+        return new JudgeFootprint(
+                Records.with(judge, "precision", precision), base.with(other), scoredTokens, callers, groupSize);
     }
 
     /** An LLM judge's KV cache, or the activations of a reward model's forward pass. */
-    double lane() {
-        int tokens = Math.min(spec.shape().maxPositions(), scoredTokens);
+    private double lane() {
+        int tokens = Math.min(spec().shape().maxPositions(), scoredTokens);
         return generates()
                 ? callers.stream().mapToLong(this::cache).max().orElse(0)
-                : spec.shape()
+                : spec().shape()
                         .activationMemory(judge.precision())
                         .layers(Activations.RECOMPUTED, Math.max(tokens, JudgeModel.MICRO_BATCH_TOKENS));
     }
 
     /** Bounds {@link #lane} on a GPU, with an LLM judge's prefill and sampling. */
-    double gpuLane() {
-        GpuMemory memory = spec.shape().gpuMemory(judge.precision());
+    private double gpuLane() {
+        GpuMemory memory = base.sizes().gpu(judge.precision());
         if (generates()) {
             return callers.stream()
                     .mapToLong(reward -> cache(reward) + memory.decoding(slots(reward), tokens(reward), tokens(reward)))
                     .max()
                     .orElse(0);
         }
-        int longest = Math.min(spec.shape().maxPositions(), scoredTokens);
+        int longest = Math.min(spec().shape().maxPositions(), scoredTokens);
         return memory.training(
                 Activations.RECOMPUTED,
                 memory.microBatchTokens(JudgeModel.MICRO_BATCH_TOKENS, 1, longest),
@@ -63,7 +87,7 @@ record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, List<J
     }
 
     private long cache(JudgeReward reward) {
-        return spec.shape().decodingMemory(judge.precision()).cache(slots(reward), tokens(reward));
+        return base.sizes().decoding(judge.precision()).cache(slots(reward), tokens(reward));
     }
 
     private static int slots(JudgeReward reward) {
@@ -77,28 +101,30 @@ record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, List<J
                 + instructions / BYTES_PER_TOKEN
                 + (long) scoredTokens * (reward.compares() ? groupSize : 1)
                 + (long) reward.sampling().maxTokens() * (reward.criteria() ? 2 : 1);
-        return (int) Math.min(spec.shape().maxPositions(), tokens);
+        return (int) Math.min(spec().shape().maxPositions(), tokens);
     }
 
-    /** The copy of an LLM judge's weights in oneDNN's order, which only a CPU needs. */
-    double cpuOnly() {
-        return generates() ? spec.shape().decodingMemory(judge.precision()).reorderedWeights() : 0;
-    }
-
-    List<String> lines() {
+    List<String> lines(Device device) {
+        double weights = weights(device).forInference().stream()
+                .mapToDouble(MemoryPart::bytes)
+                .sum();
         return List.of(
                 "judge         %s: %,d parameters, %s per scoring process (%s)"
                         .formatted(
                                 judge.source(),
                                 parameters(),
-                                MemoryPart.mebibytes(weights()),
-                                judge.precision().name().toLowerCase(Locale.ROOT)),
+                                mebibytes(weights),
+                                spec().quantization() == Quantization.NF4
+                                        ? "NF4"
+                                        : Records.kebab(judge.precision().name())),
                 "              and at most %s of %s per lane"
-                        .formatted(MemoryPart.mebibytes(lane()), generates() ? "KV cache" : "activations"));
+                        .formatted(
+                                mebibytes(device.isGpu() ? gpuLane() : lane()),
+                                generates() ? "KV cache" : "activations"));
     }
 
     Optional<String> contextHint() {
-        int positions = spec.shape().maxPositions();
+        int positions = spec().shape().maxPositions();
         int generatedTokens = callers.stream()
                 .mapToInt(reward -> reward.sampling().maxTokens())
                 .max()
@@ -114,7 +140,7 @@ record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, List<J
                                 positions,
                                 scoredTokens,
                                 generates() ? " and the verdict " + generatedTokens : "",
-                                spec.shape().isEncoder() ? "set truncate: true, " : ""));
+                                spec().shape().isEncoder() ? "set truncate: true, " : ""));
     }
 
     private boolean generates() {
@@ -122,6 +148,6 @@ record JudgeFootprint(JudgeModel judge, ModelSpec spec, int scoredTokens, List<J
     }
 
     private long parameters() {
-        return spec.shape().layout().size();
+        return spec().shape().layout().size();
     }
 }

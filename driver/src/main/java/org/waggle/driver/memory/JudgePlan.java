@@ -2,9 +2,11 @@ package org.waggle.driver.memory;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
@@ -15,11 +17,13 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.judge.ComponentModels;
 import org.waggle.executor.reward.judge.JudgeModel;
 import org.waggle.executor.reward.judge.JudgeReward;
 import org.waggle.executor.reward.judge.LoadedModel;
+import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
  * The reward models, local LLM judges and other models of a run's components. Every process that scores holds them
@@ -38,7 +42,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
             String key = loaded.key() + ".model";
             try {
                 requireInputOnReward(loaded.model());
-                ModelSpec spec = spec(loaded.model());
+                ModelSpec spec = base(loaded.model()).spec();
                 loaded.model().requireHead(spec);
                 key = loaded.key();
                 loaded.reward().validate(spec);
@@ -68,9 +72,9 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     }
 
     /** Returns the plan's lines for each model; a judge behind a server has none. */
-    public List<String> lines() {
+    List<String> lines(Device device) {
         return Stream.concat(
-                        footprints(recipe).stream().flatMap(footprint -> footprint.lines().stream()),
+                        footprints(recipe).stream().flatMap(footprint -> footprint.lines(device).stream()),
                         new ComponentModels(recipe).others().stream().map(this::line))
                 .toList();
     }
@@ -103,18 +107,19 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .allMatch(loaded -> loaded.reward().truncates(footprint.spec()));
     }
 
-    /**
-     * Returns the memory of one part of the run, with the models that score in it.
-     *
-     * @param specs the trained model of each node
-     */
-    public MemoryNeed need(Recipe part, List<ModelSpec> specs) {
+    /** Returns the models of one part of the run: those that it trains, and those that score in it. */
+    RunMemory.Loaded loaded(Recipe part) {
         Recipe scoring = recipe.with(recipe.name(), part.phases());
         double others = new ComponentModels(scoring)
                 .others().stream()
                         .mapToDouble(model -> (double) ComponentModels.inspect(model, storage))
                         .sum();
-        return MemoryNeed.of(part, specs).with(footprints(scoring), others);
+        return new RunMemory.Loaded(
+                Models.ofNodes(part, storage).stream()
+                        .map(model -> PlannedModel.of(part, model))
+                        .toList(),
+                footprints(scoring),
+                others);
     }
 
     private List<JudgeFootprint> footprints(Recipe some) {
@@ -130,7 +135,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .map(LoadedModel::model)
                 .distinct()
                 .map(judge ->
-                        new JudgeFootprint(judge, spec(judge), tokens, callers(judge, models), largestGroup(some)))
+                        new JudgeFootprint(judge, base(judge), tokens, callers(judge, models), largestGroup(some)))
                 .toList();
     }
 
@@ -161,7 +166,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 || part.phases().stream().anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS));
         return generates && scores
                 ? Models.ofNodes(part, storage).stream()
-                        .mapToInt(model -> new MemoryPlan(part, model.spec()).longestSequence())
+                        .mapToInt(model -> PlannedModel.of(part, model).longestSequence(part))
                         .max()
                         .orElse(0)
                 : 0;
@@ -169,7 +174,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
 
     /** A random model that no phase trains is never opened. */
     private List<LoadedModel> models(Recipe some) {
-        return LoadedModel.of(some).stream()
+        return LoadedModel.of(ModelJudge.inheritingQuantization(some, recipe)).stream()
                 .filter(loaded -> training(loaded.model()).isPresent()
                         || !(recipe.model(loaded.model().source()) instanceof ModelRecipe.RandomLlama))
                 .toList();
@@ -181,10 +186,15 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 .findFirst();
     }
 
-    private ModelSpec spec(JudgeModel judge) {
+    private BaseModel base(JudgeModel judge) {
         return training(judge)
-                .map(part -> Models.ofNodes(part, storage).get(0).spec())
-                .orElseGet(() -> published(judge).read(storage).spec());
+                .map(part -> BaseModel.of(Models.ofNodes(part, storage).get(0)))
+                .map(first -> first.with(QuantizedModels.spec(first.spec(), judge.quantization())))
+                // After full fine-tuning, it is loaded from a checkpoint.
+                .map(first -> first.spec().adapter() instanceof AdapterRecipe.Lora
+                        ? first
+                        : new BaseModel(first.spec(), judge.source(), OptionalInt.of(Float.BYTES)))
+                .orElseGet(() -> BaseModel.of(published(judge).read(storage).model()));
     }
 
     private JudgeModel published(JudgeModel judge) {

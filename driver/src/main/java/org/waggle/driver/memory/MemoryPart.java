@@ -5,13 +5,11 @@ import java.util.Locale;
 /**
  * One part of what a run holds in memory.
  *
- * @param when during what it is there
- * @param owner who holds it
- * @param what its name
- * @param bytes its size
- * @param remark what a person should know of it; may be empty
+ * @param remark may be empty
+ * @param onGpu whether it is in device memory, and not in host memory
+ * @param base identifies the frozen base that it belongs to, which a process holds once; otherwise empty
  */
-record MemoryPart(When when, Owner owner, String what, double bytes, String remark) {
+record MemoryPart(When when, Owner owner, String what, double bytes, String remark, boolean onGpu, String base) {
     private static final double MEBIBYTE = 1 << 20;
 
     /** Work that memory is needed for. */
@@ -21,24 +19,13 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         GRADIENT
     }
 
-    /** How often a part is there. */
+    /** How often a part is there. All but {@link #RUN} are outside the heap. */
     enum Owner {
         /** Once, cut into shards on the heaps of all executors. */
         RUN("all heaps"),
-        /** Once in each process that has lanes, outside the heap or on its GPU. */
         PROCESS("per process"),
-        /** The same, but not on a GPU. */
-        CPU_PROCESS("per process"),
-        /** Once for each lane, outside the heap or on its GPU. */
         LANE("per lane"),
-        /** Once for each rollout lane, outside the heap or on its GPU. */
-        ROLLOUT_LANE("per rollout lane"),
-        /** Once for each lane on a CPU. */
-        CPU_LANE("per lane on a CPU"),
-        /** Once for each lane on a GPU. */
-        GPU_LANE("per lane on a GPU"),
-        /** Once for each rollout lane on a GPU. */
-        GPU_ROLLOUT_LANE("per rollout lane on a GPU");
+        ROLLOUT_LANE("per rollout lane");
 
         private final String text;
 
@@ -47,11 +34,33 @@ record MemoryPart(When when, Owner owner, String what, double bytes, String rema
         }
     }
 
+    /** A part in host memory. */
+    MemoryPart(When when, Owner owner, String what, double bytes, String remark) {
+        this(when, owner, what, bytes, remark, false, "");
+    }
+
+    MemoryPart on(Device device) {
+        return new MemoryPart(when, owner, what, bytes, remark, device.isGpu(), base);
+    }
+
+    MemoryPart sharedAs(String key) {
+        return new MemoryPart(when, owner, what, bytes, remark, onGpu, key);
+    }
+
+    boolean isHeldDuring(When work) {
+        return when == work || when == When.ALWAYS;
+    }
+
     String line() {
         String head = when == When.ALWAYS ? "" : when.name().toLowerCase(Locale.ROOT);
-        return "  %-11s %-40s %14s  %s%s"
-                .formatted(head, what, mebibytes(bytes), owner.text, remark.isEmpty() ? "" : "; " + remark)
-                .stripTrailing();
+        return "  %-11s %-40s %14s  %s%s%s"
+                .formatted(
+                        head,
+                        what,
+                        mebibytes(bytes),
+                        owner.text,
+                        onGpu ? " on a GPU" : "",
+                        remark.isEmpty() ? "" : "; " + remark);
     }
 
     static String mebibytes(double bytes) {

@@ -4,110 +4,75 @@ import static org.waggle.driver.memory.MemoryPart.mebibytes;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
-import org.waggle.common.data.SamplingSettings;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
-import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.Generation;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.recipe.StateReplicas;
-import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
-import org.waggle.driver.phase.FirstProblems;
 import org.waggle.executor.engine.ActivationMemory;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.DecodingMemory;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
-/**
- * What a run will hold in memory, counted from its recipe and the shape of its model. Spark, the JVM and libtorch
- * itself come on top.
- */
-public record MemoryPlan(Recipe recipe, ModelSpec model) {
-    static final int STATE_BYTES = 3 * Float.BYTES;
+/** What one trained model will hold in memory, counted from its shape and its part of the recipe. */
+record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
+    private static final int STATE_BYTES = 3 * Float.BYTES;
+    private static final int PREVIEW_SLOTS = 4;
 
     /** The parts, one a line, and their sums. */
-    public List<String> lines() {
+    List<String> lines() {
         List<MemoryPart> parts = parts();
         List<String> lines = new ArrayList<>(List.of("memory"));
         parts.forEach(part -> lines.add(part.line()));
-        Stream.of(When.GENERATION, When.GRADIENT)
-                .filter(when -> parts.stream().anyMatch(part -> part.when() == when))
-                .forEach(when -> lines.add(sum(when, parts)));
+        MemoryNeed.Stage.of(List.of(parts))
+                .filter(stage -> parts.stream().anyMatch(part -> part.when() == stage.work()))
+                .forEach(stage -> lines.add(sum(stage)));
+        List<MemoryPart> onGpu = device.isGpu() ? parts : new MemoryPlan(recipe, planned, Device.GPU).parts();
         lines.add("  on a GPU    %s with one lane of each kind"
-                .formatted(mebibytes(need(parts).gpuBytes(1))));
+                .formatted(mebibytes(
+                        new MemoryNeed(MemoryNeed.Stage.of(List.of(onGpu)).toList(), engine()).gpuBytes(1))));
         return lines;
     }
 
-    /** The most of each, whatever the run does at the time. */
-    MemoryNeed need() {
-        return need(parts());
+    private String sum(MemoryNeed.Stage stage) {
+        MemoryNeed need = new MemoryNeed(List.of(stage), engine());
+        String lanes = device.isGpu()
+                ? "%s on a GPU with one lane, %s off-heap"
+                        .formatted(mebibytes(need.gpuBytes(1)), mebibytes(need.offHeapBytes(1)))
+                : "%s in a process with one lane, %s with all"
+                        .formatted(mebibytes(need.offHeapBytes(1)), mebibytes(need.offHeapBytes(Integer.MAX_VALUE)));
+        return "  total       %s: %s, and %s of heap"
+                .formatted(Records.kebab(stage.work().name()), lanes, mebibytes(need.heapBytes(1)));
     }
 
-    private MemoryNeed need(List<MemoryPart> parts) {
-        List<MemoryPart> generation = there(When.GENERATION, parts);
-        List<MemoryPart> gradient = there(When.GRADIENT, parts);
-        return new MemoryNeed(
-                Math.max(heap(generation), heap(gradient)),
-                outside(generation),
-                outside(gradient),
-                bytes(generation, Owner.CPU_PROCESS),
-                StateReplicas.max(engine().stateReplicas()));
-    }
-
-    private MemoryNeed.Outside outside(List<MemoryPart> there) {
-        return new MemoryNeed.Outside(
-                bytes(there, Owner.PROCESS) + bytes(there, Owner.CPU_PROCESS),
-                bytes(there, Owner.LANE) + bytes(there, Owner.CPU_LANE),
-                engine().lanes(),
-                bytes(there, Owner.ROLLOUT_LANE),
-                engine().rolloutLanes(),
-                bytes(there, Owner.LANE) + bytes(there, Owner.GPU_LANE),
-                bytes(there, Owner.ROLLOUT_LANE) + bytes(there, Owner.GPU_ROLLOUT_LANE));
-    }
-
-    private static List<MemoryPart> there(When when, List<MemoryPart> parts) {
-        return parts.stream()
-                .filter(part -> part.when() == when || part.when() == When.ALWAYS)
+    List<MemoryPart> parts() {
+        return Stream.of(
+                        device == Device.GPU_WITH_STATE ? stateOnGpu() : state(),
+                        weights().trained(),
+                        otherVersions(),
+                        decodes() ? generation() : List.<MemoryPart>of(),
+                        gradient(),
+                        device.isGpu() ? gpuMicroBatch() : cpuMicroBatch())
+                .flatMap(List::stream)
+                .filter(part -> part.bytes() > 0)
                 .toList();
     }
 
-    private static double heap(List<MemoryPart> parts) {
-        return bytes(parts, Owner.RUN);
-    }
-
-    private static double bytes(List<MemoryPart> parts, Owner owner) {
-        return parts.stream()
-                .filter(part -> part.owner() == owner)
-                .mapToDouble(MemoryPart::bytes)
-                .sum();
-    }
-
-    private List<MemoryPart> parts() {
-        List<MemoryPart> parts = new ArrayList<>(state());
-        parts.addAll(weights());
-        if (sampling().findAny().isPresent()) {
-            parts.addAll(generation());
-        }
-        parts.addAll(gradient());
-        parts.add(gpuMicroBatch());
-        return parts;
-    }
-
     private List<MemoryPart> state() {
-        double trained = model.parameters();
-        Precision gathered = model.precision(precision());
+        double trained = sizes().trained();
+        Precision gathered = model().precision(precision());
         List<MemoryPart> parts = new ArrayList<>();
         parts.add(new MemoryPart(
                 When.ALWAYS,
@@ -137,121 +102,101 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
         return parts;
     }
 
-    private List<MemoryPart> weights() {
-        double bytes = (double) model.shape().layout().size() * precision().bytes();
-        String type = precision().name().toLowerCase(Locale.ROOT);
+    private List<MemoryPart> stateOnGpu() {
+        double bytes = (double) sizes().trained() * STATE_BYTES;
+        return List.of(
+                new MemoryPart(When.ALWAYS, Owner.PROCESS, "master weights and moments", bytes, "float32").on(device));
+    }
+
+    private List<MemoryPart> otherVersions() {
         List<MemoryPart> parts = new ArrayList<>();
-        String wider = precision() == Precision.BFLOAT16 ? "; float32 on CPUs without support for it" : "";
-        parts.add(new MemoryPart(
-                When.ALWAYS, Owner.PROCESS, "weights", bytes, type + "; twice while lanes use two versions" + wider));
-        if (model.adapter() instanceof Lora) {
-            parts.add(new MemoryPart(When.ALWAYS, Owner.PROCESS, "base model weights", bytes, type));
-        }
         if (hasReference()) {
-            parts.add(new MemoryPart(When.GRADIENT, Owner.PROCESS, "reference model weights", bytes, type));
+            parts.add(weights().version(When.ALWAYS, "reference model weights", ""));
         }
         if (recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)) {
-            parts.add(new MemoryPart(
-                    When.ALWAYS, Owner.PROCESS, "initial model weights", bytes, type + "; for evaluation"));
+            parts.add(weights().version(When.ALWAYS, "initial model weights", "; for evaluation"));
         }
         return parts;
     }
 
-    /** Returns the tokens of the longest prompt with the longest completion. */
-    int longestSequence() {
-        int completion = sampling().mapToInt(SamplingSettings::maxTokens).max().orElse(0);
-        return Math.min(model.shape().maxPositions(), longestPrompt() + completion);
+    private boolean decodes() {
+        return new Generation(recipe).evaluatesOnExecutors()
+                && (!recipe.evaluators().isEmpty()
+                        || recipe.phases().stream()
+                                .anyMatch(phase -> phase.sampling().isPresent()));
     }
 
     private List<MemoryPart> generation() {
-        DecodingMemory memory = model.shape().decodingMemory(precision());
-        int tokens = longestSequence();
-        if (model.media().isPresent()) {
-            return List.of(new MemoryPart(
-                    When.GENERATION,
-                    Owner.ROLLOUT_LANE,
-                    "activations",
-                    memory.cache(engine().slots(), tokens),
-                    "at most: %d slots".formatted(engine().slots())));
+        boolean onlyPreviews = recipe.rollouts() instanceof RolloutsRecipe.Vllm
+                && recipe.evaluators().isEmpty();
+        int slots = onlyPreviews ? PREVIEW_SLOTS : engine().slots();
+        int tokens = planned.longestSequence(recipe);
+        double cache = sizes().decoding(precision()).cache(slots, tokens);
+        if (model().media().isPresent()) {
+            return List.of(ofRolloutLane("activations", cache, "at most: %d slots".formatted(slots)));
         }
+        double working = sizes().gpu(precision()).decoding(slots, Math.min(tokens, planned.longestPrompt()), tokens);
         return List.of(
-                new MemoryPart(
-                        When.GENERATION,
-                        Owner.CPU_PROCESS,
-                        "weights in oneDNN layout",
-                        memory.reorderedWeights(),
-                        "none on a GPU"),
-                new MemoryPart(
-                        When.GENERATION,
-                        Owner.ROLLOUT_LANE,
-                        "KV cache",
-                        memory.cache(engine().slots(), tokens),
-                        "at most: %d slots of %,d tokens".formatted(engine().slots(), tokens)),
-                new MemoryPart(
-                        When.GENERATION,
-                        Owner.GPU_ROLLOUT_LANE,
-                        "prefill and sampling",
-                        model.shape()
-                                .gpuMemory(precision())
-                                .decoding(engine().slots(), Math.min(tokens, longestPrompt()), tokens),
-                        "at most"));
+                weights().isAdapted()
+                        ? weights().decodingCopy(When.ALWAYS, engine().decodingWeights())
+                        : weights()
+                                .decodingCopy(When.GENERATION, engine().decodingWeights())
+                                .sharedAs(""),
+                ofRolloutLane("KV cache", cache, "at most: %d slots of %,d tokens".formatted(slots, tokens)),
+                ofRolloutLane("prefill and sampling", device.isGpu() ? working : 0, "at most"),
+                ofRolloutLane("expanded base weights", expanded(Activations.RECOMPUTED), "at most"));
     }
 
     private List<MemoryPart> gradient() {
-        ActivationMemory memory = model.shape().activationMemory(precision());
-        Activations kept = ComputeSettings.of(engine(), OptionalInt.empty()).activations();
-        List<MemoryPart> parts = new ArrayList<>();
-        parts.add(new MemoryPart(
-                When.ALWAYS,
-                Owner.LANE,
-                "accumulated gradients",
-                (double) model.parameters() * Float.BYTES,
-                "float32; on a GPU for the gradient alone"));
-        parts.add(new MemoryPart(
-                When.GRADIENT,
-                Owner.CPU_LANE,
+        double bytes = (double) sizes().trained() * Float.BYTES;
+        return List.of(
+                new MemoryPart(
+                                device.isGpu() ? When.GRADIENT : When.ALWAYS,
+                                Owner.LANE,
+                                "accumulated gradients",
+                                bytes,
+                                "float32")
+                        .on(device),
+                ofLane("expanded base weights", expanded(activations()), "at most"));
+    }
+
+    private List<MemoryPart> cpuMicroBatch() {
+        ActivationMemory memory = model().shape().activationMemory(precision());
+        boolean isMedia = model().media().isPresent();
+        MemoryPart layers = ofLane(
                 "activations",
-                memory.layers(kept, engine().microBatchTokens()),
+                (double) memory.layers(activations(), engine().microBatchTokens()),
                 "%,d tokens, %s"
                         .formatted(
                                 engine().microBatchTokens(),
-                                kept == Activations.KEPT || model.media().isPresent()
+                                activations() == Activations.KEPT || isMedia
                                         ? "of all layers"
-                                        : "layer inputs, plus one full layer")));
-        if (model.media().isPresent()) {
-            return parts;
-        }
-        if (memory.widened() > 0) {
-            parts.add(new MemoryPart(
-                    When.GRADIENT,
-                    Owner.CPU_LANE,
-                    "outer layer's weights",
-                    memory.widened(),
-                    "float32, one at a time"));
-        }
-        parts.add(new MemoryPart(
-                When.GRADIENT,
-                Owner.CPU_LANE,
-                "head",
-                memory.head(engine().headChunkTokens()),
-                "%,d tokens at once".formatted(engine().headChunkTokens())));
-        return parts;
+                                        : "layer inputs, plus one full layer"));
+        return isMedia
+                ? List.of(layers)
+                : List.of(
+                        layers,
+                        ofLane("outer layer's weights", (double) memory.widened(), "float32, one at a time"),
+                        ofLane(
+                                "head",
+                                (double) memory.head(engine().headChunkTokens()),
+                                "%,d tokens at once".formatted(engine().headChunkTokens())));
     }
 
-    private MemoryPart gpuMicroBatch() {
-        GpuMemory memory = model.shape().gpuMemory(precision());
+    private List<MemoryPart> gpuMicroBatch() {
+        GpuMemory memory = sizes().gpu(precision());
         long tokens = recipe.phases().stream()
                 .mapToLong(phase -> memory.microBatchTokens(
                         engine().microBatchTokens(), sequencesPerItem(phase), longestTrained(phase)))
                 .max()
                 .orElse(engine().microBatchTokens());
-        Activations kept = ComputeSettings.of(engine(), OptionalInt.empty()).activations();
-        return new MemoryPart(
-                When.GRADIENT,
-                Owner.GPU_LANE,
-                "micro-batch",
-                memory.training(kept, tokens, engine().headChunkTokens()),
-                "at most: activations and logits of %,d tokens".formatted(tokens));
+        long offloaded = memory.offloaded(engine().offload(), tokens);
+        return List.of(
+                ofLane(
+                        "micro-batch",
+                        (double) memory.training(activations(), tokens, engine().headChunkTokens()) - offloaded,
+                        "at most: activations and logits of %,d tokens".formatted(tokens)),
+                new MemoryPart(When.GRADIENT, Owner.LANE, "offloaded layer inputs", offloaded, "float32"));
     }
 
     private static int sequencesPerItem(PhaseRecipe phase) {
@@ -261,50 +206,39 @@ public record MemoryPlan(Recipe recipe, ModelSpec model) {
     /** Returns 0 for the texts of a generated task, which has no length limit. */
     private int longestTrained(PhaseRecipe phase) {
         if (phase.sampling().isPresent()) {
-            return longestSequence();
+            return planned.longestSequence(recipe);
         }
-        return DerivedTask.source(recipe.of(phase).node(model.name()).task()) instanceof RowTask dataset
-                ? Math.min(model.shape().maxPositions(), dataset.maxTokens())
+        return DerivedTask.source(recipe.of(phase).node(model().name()).task()) instanceof RowTask dataset
+                ? Math.min(model().shape().maxPositions(), dataset.maxTokens())
                 : 0;
     }
 
-    private String sum(When when, List<MemoryPart> parts) {
-        List<MemoryPart> there = there(when, parts);
-        return "  total       %s: %s in a process with one lane, %s with all, and %s of heap"
-                .formatted(
-                        when.name().toLowerCase(Locale.ROOT),
-                        mebibytes(outside(there).bytes(1)),
-                        mebibytes(outside(there).bytes(Integer.MAX_VALUE)),
-                        mebibytes(heap(there)));
+    private MemoryPart ofLane(String what, double bytes, String remark) {
+        return new MemoryPart(When.GRADIENT, Owner.LANE, what, bytes, remark).on(device);
     }
 
-    private Stream<SamplingSettings> sampling() {
-        return Stream.concat(
-                recipe.phases().stream().flatMap(phase -> phase.sampling().stream()),
-                recipe.evaluators().values().stream().map(evaluator -> evaluator.sampling()));
+    private MemoryPart ofRolloutLane(String what, double bytes, String remark) {
+        return new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, what, bytes, remark).on(device);
     }
 
-    /** Only tasks that this model gets count: its tokenizer may not cover those of another model. */
-    private int longestPrompt() {
-        Stream<Recipe> evaluated = recipe.evaluators().isEmpty() ? Stream.empty() : Stream.of(recipe);
-        Stream<Recipe> scored = recipe.phases().stream()
-                .filter(phase -> phase.sampling().isPresent() || phase.signals().contains(TrainingSignal.REWARDS))
-                .map(recipe::of);
-        return Stream.concat(evaluated, scored)
-                .distinct()
-                .mapToInt(this::longestPrompt)
-                .max()
-                .orElse(0);
+    private double expanded(Activations activations) {
+        return weights().isAdapted() ? weights().expanded(activations) : 0;
     }
 
-    private int longestPrompt(Recipe view) {
-        if (view.hasEnvironment()) {
-            return view.episodes().maxPromptTokens();
-        }
-        NodeRecipe node = view.node(model.name());
-        return DerivedTask.source(node.task()) instanceof RowTask dataset
-                ? dataset.maxTokens()
-                : new FirstProblems(view, node, model).longestPrompt();
+    private WeightMemory weights() {
+        return new WeightMemory(planned.base(), precision(), engine().offload(), device);
+    }
+
+    private Activations activations() {
+        return ComputeSettings.of(engine(), OptionalInt.empty()).activations();
+    }
+
+    private ModelSizes sizes() {
+        return planned.base().sizes();
+    }
+
+    private ModelSpec model() {
+        return planned.spec();
     }
 
     private boolean hasReference() {

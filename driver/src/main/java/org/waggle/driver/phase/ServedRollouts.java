@@ -24,7 +24,6 @@ import org.waggle.executor.vllm.Publication;
  * whether it does so during step t or after resuming.
  */
 final class ServedRollouts implements Rollouts {
-    private final Reinforcement phase;
     private final RunContext context;
     private final Fleet fleet;
     private final RolloutStage rolloutStage;
@@ -38,7 +37,6 @@ final class ServedRollouts implements Rollouts {
     }
 
     ServedRollouts(Reinforcement phase, RunContext context, Fleet fleet) {
-        this.phase = phase;
         this.context = context;
         this.fleet = fleet;
         this.rolloutStage = new RolloutStage(context);
@@ -78,8 +76,7 @@ final class ServedRollouts implements Rollouts {
 
     private Publication publish(Step step, Policies policies) {
         context.describe(step.stage("publish"));
-        Publication version =
-                new PublishStage(context).write(policies, phase.sampler().settings());
+        Publication version = new PublishStage(context).write(policies);
         fleet.publications().put(step.number(), version);
         return version;
     }

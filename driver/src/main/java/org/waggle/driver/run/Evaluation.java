@@ -9,12 +9,16 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.DriverFiles;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunCode;
@@ -63,35 +67,46 @@ public final class Evaluation {
                 .orElseGet(() -> StoredCode.originals(given));
         Recipe recipe = prepared(
                 new ClusterResources(spark, code),
-                run.map(folder -> new StoredPaths(storage, folder).resolve(given))
-                        .orElse(given),
+                offloaded(
+                        spark,
+                        run.map(folder -> new StoredPaths(storage, folder).resolve(given))
+                                .orElse(given),
+                        storage),
                 model);
         try (TemporaryData temporary = new TemporaryData(spark);
                 Session session = Session.open(
-                        spark,
-                        Datasets.opened(
                                 spark,
-                                new TableSnapshots(
-                                                spark,
-                                                new Path(temporary.folder(), "tables"),
-                                                run.map(RunFolder::tables),
-                                                told -> {})
-                                        .bind(recipe),
-                                model.spec(),
-                                data.filter(folder -> Datasets.areAt(storage, folder))
-                                        .map(new DriverFiles(spark)::readable)
-                                        .orElse(new Path(temporary.folder(), "task")),
-                                told -> {}),
-                        List.of(model.named("policy")),
-                        StopSignal.never(),
-                        StateHolding.inMemory(spark, recipe.engine().gradientTransport()),
-                        new RunCode(spark, recipe, code))) {
+                                Datasets.opened(
+                                        spark,
+                                        new TableSnapshots(
+                                                        spark,
+                                                        new Path(temporary.folder(), "tables"),
+                                                        run.map(RunFolder::tables),
+                                                        told -> {})
+                                                .bind(recipe),
+                                        model.spec(),
+                                        data.filter(folder -> Datasets.areAt(storage, folder))
+                                                .map(new DriverFiles(spark)::readable)
+                                                .orElse(new Path(temporary.folder(), "task")),
+                                        told -> {}),
+                                List.of(model.named("policy")),
+                                StopSignal.never(),
+                                StateHolding.inMemory(spark, recipe.engine().gradientTransport()),
+                                new RunCode(spark, recipe, code))
+                        .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
             return new EvaluationStage(
                             session.context(),
                             () -> List.of(initial(recipe, model.spec().name(), storage)))
                     .run(step, session.initial().fresh(List.of(model.weights())))
                     .get(0);
         }
+    }
+
+    /** A model whose base does not fit the GPU is evaluated on the recipe's servers, as in training. */
+    private static Recipe offloaded(JavaSparkContext spark, Recipe recipe, Storage storage) {
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && GpuSize.promised(spark.getConf()) > 0
+                ? PlacedRun.on(spark, RunMemory.of(recipe, storage)).recipe()
+                : recipe;
     }
 
     private static Recipe prepared(ClusterResources resources, Recipe recipe, Model model) {

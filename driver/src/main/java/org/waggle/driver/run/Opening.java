@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Generation;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.storage.ExclusiveCreate;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.GuidedTraining;
@@ -22,6 +22,7 @@ import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;
+import org.waggle.driver.stage.DeterminismStage;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.GpuStage;
 import org.waggle.driver.stage.Placement;
@@ -53,6 +54,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
             new JudgePlan(recipe, storage).hints().forEach(this::hint);
         }
         warnOfSampling(session, finished);
+        hint(DeterminismStage.onExecutor(session.context()));
     }
 
     private void checkEnvironment(RunContext context, int finished) {
@@ -94,10 +96,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         hint(ExclusiveCreate.weakness(storage, folder.lease())
                 .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                 .orElse(""));
-        String gpu = GpuStage.onExecutor(
-                session.context(),
-                () -> new GpuRoom(session.context().recipe(), session.context().specs(), new JudgePlan(recipe, storage))
-                        .need(session.context().holding(), spark.getConf()));
+        String gpu = GpuStage.onExecutor(session.context());
         if (!gpu.isEmpty()) {
             screen.say(gpu);
         }
@@ -107,7 +106,9 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
     private void warnOfSampling(Session session, int finished) {
         boolean samples = !recipe.evaluators().isEmpty()
                 || recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
-        if (samples && finished < recipe.totalSteps()) {
+        if (samples
+                && finished < recipe.totalSteps()
+                && new Generation(session.context().recipe()).evaluatesOnExecutors()) {
             hint(BatchInvarianceStage.onExecutor(session.context()));
         }
     }

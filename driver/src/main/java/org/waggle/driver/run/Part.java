@@ -20,8 +20,10 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.memory.OffloadSupport;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
+import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
  * Phases of a run that train one model. Only that is held as state; a model that an earlier part has trained lies whole
@@ -134,7 +136,7 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
 
     /** A reward that asks models where they lie; those of the recipe that lie nowhere yet are written down. */
     private static Reward found(Reward reward, Recipe recipe, Map<String, String> folders, Set<String> untrained) {
-        return reward.asking(model -> {
+        return ((Reward) ModelJudge.inheritingQuantization(reward, recipe)).asking(model -> {
             if (recipe.models().containsKey(model) && !folders.containsKey(model)) {
                 untrained.add(model);
             }
@@ -142,12 +144,12 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
         });
     }
 
-    /** What is wrong with the models that rewards ask, as far as they are there before the run. */
+    /** What is wrong with the models that rewards ask, as far as they are there before the run, or with offloading. */
     static Optional<Objection> objection(Recipe recipe, Storage storage) {
 
         try {
             of(recipe, step -> new Path("checkpoint"));
-            return new JudgePlan(recipe, storage).objection();
+            return new JudgePlan(recipe, storage).objection().or(() -> OffloadSupport.objection(recipe, storage));
         } catch (RunException e) {
             return Optional.of(new Objection("rewards", String.valueOf(e.getMessage())));
         }

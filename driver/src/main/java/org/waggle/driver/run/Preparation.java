@@ -15,7 +15,11 @@ import org.waggle.driver.dataset.incremental.Arrivals;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -53,6 +57,9 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
     private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
         Storage storage = storage();
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
+        if (GpuSize.promised(spark.getConf()) > 0) {
+            new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();
+        }
         RunFolder folder = RunFolder.create(storage, root);
         new RunResources(spark, folder).requireFolders(recipe);
         deleteData(storage, folder);

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.WeightedSums;
+import org.waggle.common.recipe.Generation;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.JsonLinesLog;
@@ -99,10 +101,15 @@ final class RunJournal implements Journal {
 
     /** Saves the last finished step if it has no checkpoint yet; its state must be whole. */
     void save() {
+        save(UnaryOperator.identity());
+    }
+
+    private void save(UnaryOperator<Manifest> mark) {
         Unsaved last = unsaved;
         if (last != null) {
             stop.finish();
-            checkpoints.publish(checkpoints.draft(last.step(), last.policies(), last.states()), last.best());
+            checkpoints.publish(
+                    mark.apply(checkpoints.draft(last.step(), last.policies(), last.states())), last.best());
             unsaved = null;
             stop.release();
         }
@@ -115,11 +122,17 @@ final class RunJournal implements Journal {
 
     /** Records the policy as it is before the loop's first step. */
     void start(Step first, Policies policies) {
+        evaluation.checkServers(policies);
         previews.before(first, policies);
     }
 
     @Override
     public void begin(Step step) {
+        if (isEvaluated(step) && new Generation(recipe).evaluatesOnServers()) {
+            // If the servers fail during the evaluation, this step is unfinished and its update has replaced the last
+            // state.
+            save(Manifest::forRecovery);
+        }
         clock.read(step.number() - 1);
         protection.beginStep().ifPresent(display::say);
         begun = System.nanoTime();

@@ -1,7 +1,6 @@
 package org.waggle.driver.run;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,10 +14,9 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.memory.GpuRoom;
 import org.waggle.driver.memory.JudgePlan;
-import org.waggle.driver.memory.MemoryNeed;
-import org.waggle.driver.memory.MemoryPlan;
+import org.waggle.driver.memory.MemoryReport;
+import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.stage.BatchInvarianceStage;
 import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.executor.model.Model;
@@ -31,44 +29,35 @@ public final class RunPlan {
     private RunPlan() {}
 
     /** The plan, several lines. */
-    public static String of(Recipe recipe, Storage storage) {
+    public static String of(PlacedRun run, Storage storage) {
+        Recipe recipe = run.recipe();
+        MemoryReport memory = new MemoryReport(run);
         List<String> lines = new ArrayList<>(List.of("Plan"));
         Set<String> listed = new HashSet<>();
-        List<Recipe> parts = new ArrayList<>(recipe.parts());
+        List<Recipe> parts = recipe.parts();
         // The model that the run is about comes first.
-        Collections.reverse(parts);
-        for (Recipe part : parts) {
-            for (Model model : Models.ofNodes(part, storage)) {
+        for (int part = parts.size() - 1; part >= 0; part--) {
+            List<Model> models = Models.ofNodes(parts.get(part), storage);
+            for (int node = 0; node < models.size(); node++) {
+                Model model = models.get(node);
                 if (listed.add(model.spec().name())) {
-                    lines.addAll(model(part, model.spec()));
+                    lines.addAll(model(recipe, model.spec()));
+                    lines.addAll(memory.model(part, node));
                     model.hints().forEach(hint -> lines.add("hint          " + hint));
                 }
             }
         }
         JudgePlan judges = new JudgePlan(recipe, storage);
-        List<String> scoring = judges.lines();
+        List<String> scoring = memory.judges(judges);
         lines.addAll(scoring);
         judges.hints().forEach(hint -> lines.add("hint          " + hint));
         if (listed.size() > 1 || !scoring.isEmpty()) {
-            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ")
-                    + memory(recipe, storage).text());
+            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory.total());
         }
+        lines.addAll(memory.placement());
         recipe.phases().forEach(phase -> lines.add(phase(phase)));
         lines.add("total         %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
         return "# " + String.join("\n# ", lines) + "\n";
-    }
-
-    /** Memory that a recipe needs where it runs. */
-    public static MemoryNeed memory(Recipe recipe, Storage storage) {
-        JudgePlan judges = new JudgePlan(recipe, storage);
-        return recipe.parts().stream()
-                .map(part -> judges.need(part, specs(Models.ofNodes(part, storage))))
-                .reduce(MemoryNeed::orLater)
-                .orElseThrow();
-    }
-
-    private static List<ModelSpec> specs(List<Model> models) {
-        return models.stream().map(Model::spec).toList();
     }
 
     /**
@@ -79,21 +68,12 @@ public final class RunPlan {
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
         String text = model.shape().isEncoder() ? "does not apply to an encoder" : "batch-invariant on this hardware";
-        String alone = model.media().isPresent() ? "reproducible; other lanes or slots change the rounding" : text;
+        String alone =
+                model.media().isPresent() ? "reproducible on CPUs; other lanes or slots change the rounding" : text;
         return "# precision     %s\n# sampling      %s\n"
                 .formatted(
                         tried(() -> PrecisionStage.here(engine), type),
-                        tried(() -> BatchInvarianceStage.here(model.shape(), engine), alone));
-    }
-
-    /** Where a run in one process on this machine would hold master weights and moments, a line. */
-    public static String state(Recipe recipe, Storage storage) {
-        return "# state         %s\n"
-                .formatted(tried(
-                        () -> new GpuRoom(
-                                        recipe, specs(Models.ofNodes(recipe, storage)), new JudgePlan(recipe, storage))
-                                .told(),
-                        ""));
+                        tried(() -> BatchInvarianceStage.here(model.shape(), model.adapter(), engine), alone));
     }
 
     /** Returns a line for each inference server. One that is down is no error, since it may be started later. */
@@ -127,7 +107,6 @@ public final class RunPlan {
                         recipe.engine().threadsPerLane(),
                         recipe.engine().rolloutLanes(),
                         recipe.engine().threadsPerRolloutLane()));
-        lines.addAll(new MemoryPlan(recipe, spec).lines());
         return lines;
     }
 

@@ -1,19 +1,24 @@
 package org.waggle.driver.run;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
+import org.waggle.common.data.Choice;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -23,9 +28,13 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataLook;
 import org.waggle.driver.dataset.source.TableLook;
+import org.waggle.driver.memory.GpuFit;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.replay.RecordedSamples;
+import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.PromisedCluster;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.model.ModelSource;
@@ -44,7 +53,8 @@ public final class RunSurroundings implements Surroundings {
     private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
-    private final StringBuilder decisions = new StringBuilder();
+    private final LongSupplier executorGpu;
+    private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
      * Looks around.
@@ -52,20 +62,35 @@ public final class RunSurroundings implements Surroundings {
      * @param settings as the session will have them
      */
     public RunSurroundings(Storage storage, SparkConf settings) {
-        this(storage, settings, new ConcurrentHashMap<>(), List.of());
+        this(storage, settings, () -> 0);
+    }
+
+    /**
+     * Looks around for a run that is about to start.
+     *
+     * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings leave
+     *     that open
+     */
+    public RunSurroundings(Storage storage, SparkConf settings, LongSupplier executorGpu) {
+        this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of());
     }
 
     private RunSurroundings(
-            Storage storage, SparkConf settings, Map<String, Map<String, String>> columns, List<String> models) {
+            Storage storage,
+            SparkConf settings,
+            LongSupplier executorGpu,
+            Map<String, Map<String, String>> columns,
+            List<String> models) {
         this.storage = storage;
         this.settings = settings;
         this.columns = columns;
         this.models = models;
+        this.executorGpu = executorGpu;
     }
 
     @Override
     public Surroundings forModels(List<String> folders) {
-        return new RunSurroundings(storage, settings, columns, folders);
+        return new RunSurroundings(storage, settings, executorGpu, columns, folders);
     }
 
     private boolean generatesImages() {
@@ -119,6 +144,13 @@ public final class RunSurroundings implements Surroundings {
                     targets.allLinear(),
                     targets.queryAndValue());
         });
+    }
+
+    @Override
+    public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        long reported = GpuSize.isAssumed(settings) ? executorGpu.getAsLong() : 0;
+        return new GpuFit(reported > 0 ? reported : GpuSize.promised(settings), TaskGpus.tasksPerGpu(settings))
+                .engine(RunMemory.of(recipe, storage), open);
     }
 
     @Override
@@ -214,11 +246,11 @@ public final class RunSurroundings implements Surroundings {
 
     @Override
     public void decided(String key, String value, String rule) {
-        decisions.append("# auto          %s: %s (%s)\n".formatted(key, value, rule));
+        decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
     }
 
     /** What was decided so far, a line each. */
     public String decisions() {
-        return decisions.toString();
+        return String.join("", decisions.values());
     }
 }

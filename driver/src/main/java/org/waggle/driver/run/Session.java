@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.storage.Storage;
@@ -29,6 +31,7 @@ import org.waggle.executor.engine.GradientMemory;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.vllm.Fleet;
+import org.waggle.executor.vllm.Publications;
 
 /**
  * A recipe on a Spark session: its models and the stages that all commands share.
@@ -102,10 +105,25 @@ record Session(
 
     /** Returns this session with the recipe's inference servers, if it has any; they are closed with it. */
     Session withServers(RunFolder run) {
+        return withServers(run, run.root().toString());
+    }
+
+    /**
+     * As {@link #withServers(RunFolder)}, outside training: only an offloaded base needs them then. The adapters of a
+     * run that is still training stay loaded.
+     */
+    Session forEvaluation(RunFolder run) {
+        boolean isOffloaded = context.engine().offload() == Offload.BASE
+                && models.get(0).spec().adapter() instanceof Lora;
+        return isOffloaded ? withServers(run, context.run()) : this;
+    }
+
+    private Session withServers(RunFolder run, String owner) {
         if (!(context.recipe().rollouts() instanceof RolloutsRecipe.Vllm vllm)) {
             return this;
         }
-        Fleet fleet = new Fleet(vllm, context.engine(), models.get(0).spec(), storage, run);
+        Fleet fleet =
+                new Fleet(vllm, context.engine(), models.get(0).spec(), new Publications(vllm, storage, run, owner));
         return new Session(context.with(fleet), models, storage, update, initial, checkpoint, clock);
     }
 

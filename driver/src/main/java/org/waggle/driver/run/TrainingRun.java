@@ -34,8 +34,6 @@ import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
-import org.waggle.driver.memory.GpuRoom;
-import org.waggle.driver.memory.JudgePlan;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.EnvironmentCheck;
@@ -76,7 +74,8 @@ public final class TrainingRun {
     private final StopSignal stop;
     private final ExecutorLosses losses;
     private int begunAfter = -1;
-    private Recipe recipe; // Its paths are resolved when the run starts.
+    private RunPlacement placement;
+    private Recipe recipe; // Its paths and its offloading are resolved when the run starts.
 
     /**
      * A run.
@@ -87,6 +86,7 @@ public final class TrainingRun {
     public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, Screen screen, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
+        this.placement = new RunPlacement(recipe, Optional.empty());
         this.folder = folder;
         this.storage = new Storage(spark.hadoopConfiguration());
         this.screen = screen;
@@ -191,6 +191,8 @@ public final class TrainingRun {
         RunEnd end = RunEnd.FAILED;
         try {
             recipe = new RunResources(spark, folder).prepare(recipe, newest(store));
+            placement = RunPlacement.of(spark, recipe, screen);
+            recipe = placement.recipe();
             Finished finished = recovery.run(() -> attempt(lease, store, start, trackers));
             end = RunEnd.FINISHED;
             return finished;
@@ -284,9 +286,7 @@ public final class TrainingRun {
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
-        StateHolding holding = new GpuRoom(
-                        own, models.stream().map(Model::spec).toList(), new JudgePlan(recipe, storage))
-                .holding(spark);
+        StateHolding holding = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
         Recipe opened = opened(spark, own, folder, screen::say);

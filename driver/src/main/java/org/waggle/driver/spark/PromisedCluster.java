@@ -4,7 +4,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Surroundings.Cluster;
-import org.waggle.executor.engine.Libtorch;
 
 /**
  * The executors that Spark's settings promise. Those that have registered don't count: a run that is started again must
@@ -23,15 +22,15 @@ public final class PromisedCluster {
     /** The cluster of a session's settings. */
     public static Cluster of(SparkConf conf) {
         String master = conf.get("spark.master");
+        boolean hasGpus = GpuSize.promised(conf) > 0;
         if (SparkSessions.isOneProcess(conf)) {
             Matcher cores = LOCAL.matcher(master);
             int own = Runtime.getRuntime().availableProcessors();
             int said = !cores.matches() ? 1 : cores.group(1).equals("*") ? own : Integer.parseInt(cores.group(1));
-            boolean hasGpu = Libtorch.gpu(conf.get(TaskGpus.ASKED, "")).isPresent();
-            return new Cluster(1, Math.max(1, said), hasGpu);
+
+            return new Cluster(1, Math.max(1, said), hasGpus);
         }
-        boolean hasGpus =
-                TaskGpus.each(conf) > 0 && !conf.get(TaskGpus.ASKED, "").equals(Libtorch.NO_GPU);
+
         Matcher processes = LOCAL_CLUSTER.matcher(master);
         if (processes.matches()) {
             return new Cluster(Integer.parseInt(processes.group(1)), Integer.parseInt(processes.group(2)), hasGpus);

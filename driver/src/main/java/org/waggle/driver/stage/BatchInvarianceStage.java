@@ -3,6 +3,8 @@ package org.waggle.driver.stage;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.BatchInvarianceCheck;
@@ -21,18 +23,19 @@ public final class BatchInvarianceStage {
     private BatchInvarianceStage() {}
 
     /** A warning if samples depend on the batch that they are decoded in, on this machine; empty if not. */
-    public static String here(ModelShape shape, EngineRecipe engine) {
-        return told(tried(shape, engine), engine);
+    public static String here(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
+        return told(tried(shape, adapter, engine), engine);
     }
 
     /** As {@link #here}, on an executor; not on a GPU, where samples always depend on it (docs/gpu.md). */
     public static String onExecutor(RunContext context) {
         context.describe("sampling self-test");
         ModelShape shape = context.specs().get(0).shape();
+        AdapterRecipe adapter = context.specs().get(0).adapter();
         EngineRecipe engine = context.engine();
         int first = context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(shape, engine))
+                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(shape, adapter, engine))
                 .first();
         return told(first, engine);
     }
@@ -40,12 +43,14 @@ public final class BatchInvarianceStage {
     /**
      * Smallest batch size tried at which a sequence's log-probabilities change; 0 if none, or unless it decodes text.
      */
-    private static int tried(ModelShape shape, EngineRecipe engine) {
+    private static int tried(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
         if (shape.isEncoder() || shape instanceof MediaShape) {
             return 0;
         }
         DummyModel model = DummyModel.of(shape.probe());
-        ComputeSettings settings = ComputeSettings.of(engine, OptionalInt.empty());
+        DecodingPrecision type = engine.decodingWeights();
+        ComputeSettings settings = ComputeSettings.of(engine, OptionalInt.empty())
+                .with(adapter instanceof AdapterRecipe.Lora ? type.forLora() : type);
         WeightPieces weights = new WeightPieces(model.weights(), model.spec().parameters(), engine.precision());
         try (OpenPolicy policy = OpenPolicy.of(model.spec(), settings, weights)) {
             return new BatchInvarianceCheck(policy.policy(), policy.tokenizer())

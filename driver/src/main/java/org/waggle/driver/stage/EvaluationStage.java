@@ -42,7 +42,7 @@ public final class EvaluationStage {
     public static final String DROPPED = "dropped";
 
     private final RunContext context;
-    private final RolloutStage rolloutStage;
+    private final HeldOutSampling sampling;
     private final RolloutStage.Notes initialScores;
 
     /**
@@ -52,10 +52,19 @@ public final class EvaluationStage {
      */
     public EvaluationStage(RunContext context, Supplier<List<Model>> initial) {
         this.context = context;
-        this.rolloutStage = new RolloutStage(context);
+        this.sampling = new HeldOutSampling(context);
         this.initialScores = context.recipe().evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)
                 ? InitialModels.of(context, initial.get())
                 : RolloutStage.NO_NOTES;
+    }
+
+    /**
+     * Verifies now any servers that a later step would find unsuitable.
+     *
+     * @throws org.waggle.common.failure.RunException if none is usable
+     */
+    public void checkServers(Policies policies) {
+        new ServerCheckStage(context).run(policies);
     }
 
     /**
@@ -106,13 +115,14 @@ public final class EvaluationStage {
                 seed,
                 context.engine().slots(),
                 sampler.usesRewards() ? ScoreWorker.summing(channels, sampler.rewardChannel()) : null);
-        return fold(
-                rolloutStage.run(
-                        context.each(node -> roller),
-                        requests(step, evaluator),
-                        policies,
-                        evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES),
-                new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels));
+        EvaluationWorker worker =
+                new EvaluationWorker(new Guarded<>("evaluator " + name, evaluator, timeout), channels);
+        return sampling.run(
+                roller,
+                requests(step, evaluator),
+                policies,
+                evaluator.usesInitialModel() ? initialScores : RolloutStage.NO_NOTES,
+                rollouts -> fold(rollouts, worker));
     }
 
     private static List<Measured> fold(JavaRDD<ArrowBatch> rollouts, EvaluationWorker worker) {
@@ -121,7 +131,6 @@ public final class EvaluationStage {
                         batches -> List.of(worker.measure(Batches.rows(batches, GroupCodec::decode)))
                                 .iterator()))
                 .forEach(problems::addAll);
-        rollouts.rdd().cleanShuffleDependencies(false);
         problems.sort(Comparator.comparing(Measured::group));
         return problems;
     }

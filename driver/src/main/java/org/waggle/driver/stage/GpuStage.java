@@ -2,7 +2,6 @@ package org.waggle.driver.stage;
 
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.function.DoubleSupplier;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.Libtorch;
@@ -10,16 +9,11 @@ import org.waggle.executor.natives.CudaDriver;
 
 /** Finds out which GPU tasks compute on. */
 public final class GpuStage {
-    private static final double GIBI = 1L << 30;
 
     private GpuStage() {}
 
-    /**
-     * The GPU, or a hint where one is there in vain; empty where there is none.
-     *
-     * @param need bytes of the GPU that a lane needs; asked only where there is one
-     */
-    public static String onExecutor(RunContext context, DoubleSupplier need) {
+    /** The GPU, or a hint where one is there in vain; empty where there is none. */
+    public static String onExecutor(RunContext context) {
         boolean oneProcess = SparkSessions.isOneProcess(context.spark().getConf());
         if (oneProcess
                 ? CudaDriver.gpus().isEmpty()
@@ -27,27 +21,18 @@ public final class GpuStage {
             return "";
         }
         context.describe("GPU self-test");
-        double bytes = need.getAsDouble();
         return context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> told(oneProcess, bytes))
+                .map(any -> told(oneProcess))
                 .first();
     }
 
-    private static String told(boolean oneProcess, double need) {
+    private static String told(boolean oneProcess) {
         OptionalInt gpu = TaskGpus.ofTask();
         if (gpu.isPresent()) {
             CudaDriver.Gpu taken = CudaDriver.gpus().get(gpu.getAsInt());
-            return "computes on GPU %d%s: %s, of which it needs %.1f%s"
-                    .formatted(
-                            gpu.getAsInt(),
-                            oneProcess ? "" : " of an executor",
-                            taken.told(),
-                            need / GIBI,
-                            need > taken.bytes()
-                                    ? " (not enough memory: lower engine.slots or engine.micro-batch-tokens, or set"
-                                            + " engine.gradient-checkpointing: true)"
-                                    : "");
+            return "computes on GPU %d%s: %s"
+                    .formatted(gpu.getAsInt(), oneProcess ? "" : " of an executor", taken.told());
         }
         Libtorch torch = Libtorch.loaded();
         return torch.gpus() > 0

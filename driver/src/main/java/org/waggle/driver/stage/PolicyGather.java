@@ -11,7 +11,7 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.model.FrozenWeights;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
@@ -70,10 +70,7 @@ public record PolicyGather(
         return PolicyCache.shared()
                 .use(
                         new PolicyKey(run, "base", first, 0, false),
-                        () -> OpenPolicy.of(
-                                spec,
-                                settings(),
-                                new WeightPieces(weights, spec.shape().layout().size(), engine.precision())),
+                        () -> OpenPolicy.frozen(spec, settings(), new FrozenWeights(weights)),
                         work);
     }
 

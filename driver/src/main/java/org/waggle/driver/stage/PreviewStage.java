@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.arrow.GroupCodec;
 import org.waggle.common.data.Group;
@@ -14,6 +13,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Generation;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.spark.Transfers;
@@ -45,7 +45,7 @@ public final class PreviewStage {
         this.model = context.specs().get(0);
     }
 
-    /** Returns one group of one completion for each prompt; none for a reward model or without held-out prompts. */
+    /** Returns one group of one completion for each prompt; none if the model cannot generate in this run. */
     public List<Group> run(int step, Policies policies) {
         Optional<SamplingSettings> settings = settings();
         List<RolloutRequest> requests = settings.map(this::requests).orElse(List.of());
@@ -63,10 +63,8 @@ public final class PreviewStage {
                 context.seed().at("preview"),
                 Math.min(prompts(), context.engine().slots()));
         context.describe("step %d · preview".formatted(step));
-        JavaRDD<ArrowBatch> rollouts =
-                new RolloutStage(context).run(List.of(worker), requests, policies, RolloutStage.NO_NOTES);
-        List<ArrowBatch> batches = Transfers.collect(rollouts);
-        rollouts.rdd().cleanShuffleDependencies(false);
+        List<ArrowBatch> batches =
+                new HeldOutSampling(context).run(worker, requests, policies, RolloutStage.NO_NOTES, Transfers::collect);
         return Batches.rows(batches.iterator(), GroupCodec::decode).stream()
                 .sorted(Comparator.comparing(Group::id))
                 .toList();
@@ -85,7 +83,9 @@ public final class PreviewStage {
                 .findFirst();
         long copyBytes =
                 model.shape().decodingMemory(context.engine().precision()).reorderedWeights();
-        if (!model.shape().hasLmHead() || (own.isEmpty() && copyBytes > UNPLANNED_BYTES)) {
+        boolean canDecode =
+                new Generation(recipe).evaluatesOnExecutors() && (own.isPresent() || copyBytes <= UNPLANNED_BYTES);
+        if (!model.shape().hasLmHead() || !(canDecode || new HeldOutSampling(context).usesServers())) {
             return Optional.empty();
         }
         int tokens = own.map(SamplingSettings::maxTokens)

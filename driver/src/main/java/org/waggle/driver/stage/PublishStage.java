@@ -2,11 +2,17 @@ package org.waggle.driver.stage;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Generation;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.spark.GatherRdd;
@@ -21,13 +27,15 @@ import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.vllm.Fleet;
 import org.waggle.executor.vllm.Probe;
 import org.waggle.executor.vllm.Publication;
 import org.waggle.executor.vllm.Publications;
 
-/** Writes a policy version for the inference servers and scores its probe, in one task. Contacts no server. */
+/** Writes a policy version for the inference servers and scores its probe, in one task. */
 public final class PublishStage {
+    private static final int FIXED_PROBE_TOKENS = 32;
+
     private final RunContext context;
 
     /** The stage of a run that has {@link RunContext#servers}. */
@@ -35,27 +43,55 @@ public final class PublishStage {
         this.context = context;
     }
 
+    /** Makes the servers hold the current weights. No sampling may be in flight. */
+    Fleet serve(Policies policies) {
+        Fleet fleet = context.servers().orElseThrow();
+        fleet.loadCurrent(policies.weights().id(), () -> write(policies));
+        return fleet;
+    }
+
     /** Writes the adapter, or the full weights, in the layout of a checkpoint. */
-    public Publication write(Policies policies, SamplingSettings settings) {
+    public Publication write(Policies policies) {
         Publications publications = context.servers().orElseThrow().publications();
         String name = publications.newName(policies.version());
         Writing writing = new Writing(
                 PolicyGather.of(context, policies),
                 new SerializableStorage(context.spark().hadoopConfiguration()),
                 publications.folder(name).toString(),
-                firstPrompt(settings));
+                probePrompt());
         GatherRdd.Lanes oneTask = new GatherRdd.Lanes(1, 1, context.engine().shards());
         Probe probe = Transfers.collect(GatherRdd.of(
                         context.spark().parallelize(List.of(0), 1), 0, List.of(policies.weights()), oneTask, writing))
                 .get(0);
-        return new Publication(
-                policies.version(), name, probe, settings.temperature() != 1 || settings.excludesTokens());
+        return new Publication(policies.version(), name, probe, needsProcessedLogprobs());
     }
 
-    private int[] firstPrompt(SamplingSettings settings) {
+    /** Covers all phases and evaluators, so that the first probe finds an unsuitable server. */
+    private boolean needsProcessedLogprobs() {
+        Recipe recipe = context.recipe();
+        Stream<SamplingSettings> evaluated = new Generation(recipe).evaluatesOnServers()
+                ? recipe.evaluators().values().stream()
+                        .map(Evaluator::sampling)
+                        .filter(settings -> settings.temperature() > 0)
+                : Stream.empty();
+        return Stream.concat(recipe.phases().stream().flatMap(phase -> phase.sampling().stream()), evaluated)
+                .anyMatch(settings -> settings.temperature() != 1 || settings.excludesTokens());
+    }
+
+    /** Returns the task's first prompt, or fixed tokens if it has none, as in plain text for SFT. */
+    int[] probePrompt() {
         ModelSpec spec = context.specs().get(0);
-        Problem problem = context.task(0).ask("problem 0", task -> task.problem(context.seed(0), Split.TRAIN, 0));
-        return new PromptRoom(spec, settings).tokens(TokenizerCache.prompts(spec), problem);
+        Optional<Problem> first = context.task(0)
+                .ask(
+                        "problem 0",
+                        task -> task.size(Split.TRAIN) == 0
+                                ? Optional.empty()
+                                : Optional.of(task.problem(context.seed(0), Split.TRAIN, 0)));
+        return first.filter(problem -> !problem.prompt().isEmpty())
+                .map(TokenizerCache.prompts(spec)::tokens)
+                .orElseGet(() -> IntStream.range(
+                                0, Math.min(FIXED_PROBE_TOKENS, spec.shape().vocabulary()))
+                        .toArray());
     }
 
     private record Writing(PolicyGather gather, SerializableStorage files, String folder, int[] prompt)

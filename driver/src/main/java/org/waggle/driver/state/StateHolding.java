@@ -46,10 +46,13 @@ public sealed interface StateHolding extends Serializable {
     /** How the parts of one gradient come to who adds them. */
     Handover handover();
 
-    /** A lane's gradient from {@code from} to {@code to}, exclusive. */
+    /**
+     * Returns a lane's gradient from {@code from} to {@code to}, exclusive. It stays on its device until it is read:
+     * the shuffle collects all shards before it writes the first, so copies would put the whole gradient in host
+     * memory.
+     */
     default GradientValues gradient(GradientAccumulator lane, long from, long to) {
-        FloatBuffer values = lane.slice(from, to);
-        return () -> values;
+        return lane.onDevice(from, to);
     }
 
     /** Adds the parts of one shard; see {@link ReducedShard#sum}. */
@@ -80,6 +83,16 @@ public sealed interface StateHolding extends Serializable {
         @Override
         public Handover handover() {
             return transport == GradientTransport.FLOAT32 ? Handover.begin() : Handover.TRAVELLING;
+        }
+
+        /** Parts that are handed over are summed in place, outside the heap. */
+        @Override
+        public GradientValues gradient(GradientAccumulator lane, long from, long to) {
+            if (transport != GradientTransport.FLOAT32) {
+                return StateHolding.super.gradient(lane, from, to);
+            }
+            FloatBuffer values = lane.slice(from, to);
+            return () -> values;
         }
     }
 
@@ -114,11 +127,6 @@ public sealed interface StateHolding extends Serializable {
         @Override
         public Handover handover() {
             return Handover.begin();
-        }
-
-        @Override
-        public GradientValues gradient(GradientAccumulator lane, long from, long to) {
-            return lane.onDevice(from, to);
         }
 
         /** A node without work has no parts, and no use for their sum. */

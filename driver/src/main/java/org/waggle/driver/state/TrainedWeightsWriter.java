@@ -40,7 +40,11 @@ public final class TrainedWeightsWriter implements Closeable {
             Storage storage, Path checkpoint, String folder, ModelSpec spec, FrozenTensors frozen) {
         // The critic's rows are the last of the vector.
         return new TrainedWeightsWriter(
-                writer(storage, checkpoint, folder + "/" + StoredWeights.file(spec), frozen.after(spec.published())),
+                writer(
+                        storage,
+                        checkpoint,
+                        folder + "/" + StoredWeights.file(spec),
+                        frozen.after(StoredWeights.tensors(spec.published()))),
                 writer(storage, checkpoint, folder + "/" + WeightFiles.CRITIC, StoredWeights.tensors(spec.critic())),
                 frozen,
                 spec.published().stream().mapToLong(Parameter::size).sum() * Float.BYTES);

@@ -3,10 +3,11 @@ package org.waggle.driver.table;
 import org.slf4j.LoggerFactory;
 
 /** Batch inference has no screen, so its hints go to the driver's log. */
-final class Hints {
+public final class Hints {
     private Hints() {}
 
-    static void print(String hint) {
+    /** Prints one hint. */
+    public static void print(String hint) {
         LoggerFactory.getLogger(TableModel.class).warn("hint: {}", hint);
     }
 }

@@ -25,6 +25,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.Source;
@@ -42,7 +43,6 @@ import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelExport;
-import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.score.SamplerRunner;
@@ -82,6 +82,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         Versions.requireSupported();
         Storage storage = storage(spark);
         InferenceModel model = new ModelLoader(storage).read(source, ModelChoice.NEWEST);
+        model.model().hints().forEach(Hints::print);
         return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model));
     }
 
@@ -119,6 +120,13 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                         .orElseThrow(() ->
                                 RunException.input("Invalid precision: %s (must be float32 or bfloat16)", precision));
         return chosen == model.precision() ? this : new TableModel(key + "-" + chosen, model.in(chosen), writtenMillis);
+    }
+
+    /** Returns the model with another quantization: nf4, none, or auto for its own. */
+    public TableModel quantized(String quantization) {
+        InferenceModel other = model.in(Quantization.parse(quantization));
+        Quantization chosen = other.spec().quantization();
+        return chosen == model.spec().quantization() ? this : new TableModel(key + "-" + chosen, other, writtenMillis);
     }
 
     /** Returns the model's context length in tokens. */
@@ -315,15 +323,13 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                 new ReplyScores(column.inputs().rows(Needs.NONE), column.path(), column.isDocument()));
     }
 
-    /** Writes the model and its inference settings into a new folder, in float32, with an adapter merged. */
-    public void save(Path folder) {
-        Storage storage = storage(SparkSession.active());
-        ModelExport export = new ModelExport(storage, folder);
-        export.check();
-        export.write(model.model());
-        SavedSettings settings = new SavedSettings(storage, folder);
-        settings.save(model.precision());
-        settings.saveColumns(model.columns());
+    /** Writes the model and its inference settings, and prints any hint about the export. */
+    public void save(ModelExport export) {
+        export.write(model.model(), settings -> {
+                    settings.save(model.precision());
+                    settings.saveColumns(model.columns());
+                })
+                .ifPresent(Hints::print);
     }
 
     private static JavaSparkContext context(Dataset<Row> table) {

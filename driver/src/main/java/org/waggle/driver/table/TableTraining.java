@@ -19,11 +19,14 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.Hardware;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.run.Reports;
-import org.waggle.driver.run.RunPlan;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.Screen;
 import org.waggle.driver.run.TrainingRun;
@@ -112,11 +115,12 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Path root = storage.qualified(run);
         RunFolder.refuseTaken(storage, root);
         ComponentRegistry components = components();
-        RunSurroundings around = new RunSurroundings(storage, context.getConf());
+        RunSurroundings around = new RunSurroundings(
+                storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
         Recipe read = new RecipeReader(components, around)
                 .read(root.getName(), recipe, overrides, tried -> TrainingRun.tried(tried, storage));
         if (context.isLocal()) {
-            RunPlan.memory(read, storage).requireHeap(read);
+            new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
         RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
         return new TrainingRun(context, read, folder, new Screen(out, Surface.LOG), stop)

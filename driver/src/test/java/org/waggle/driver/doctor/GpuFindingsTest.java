@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.doctor.DeviceTests.Tested;
 import org.waggle.driver.doctor.Finding.Verdict;
-import org.waggle.driver.memory.MemoryNeed;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.recipe.ShippedRecipe;
-import org.waggle.driver.run.RunPlan;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
@@ -65,33 +64,30 @@ class GpuFindingsTest {
     }
 
     @Test
-    void aRewardModelOrASecondLaneCanOverfillAGpu() throws IOException {
-        MemoryNeed plain = need("finished");
-        long bytes = (long) plain.gpuBytes(1) + 1;
+    void aSecondLaneCanOverfillAGpu() throws IOException {
+        RunMemory plain = need();
+        long bytes = 700L << 20;
 
         assertThat(memory(bytes, plain)).isEqualTo(Verdict.OK);
-        assertThat(memory(bytes, need("{type: model, model: src/test/resources/reward-models/one-label}")))
-                .isEqualTo(Verdict.WARNING);
         yarn.set("spark.task.resource.gpu.amount", "0.5");
         assertThat(memory(bytes, plain)).isEqualTo(Verdict.WARNING);
     }
 
-    private static MemoryNeed need(String reward) throws IOException {
-        return RunPlan.memory(
-                new ShippedRecipe("arithmetic-grpo.yaml")
-                        .read(List.of("evaluators={}", "engine.lanes=2", "rewards.other=" + reward)),
+    private static RunMemory need() throws IOException {
+        return RunMemory.of(
+                new ShippedRecipe("arithmetic-grpo.yaml").read(List.of("evaluators={}", "engine.lanes=2")),
                 new Storage(new Configuration()));
     }
 
-    private Verdict memory(long bytes, MemoryNeed need) {
-        return new GpuMemoryExamination()
+    private Verdict memory(long bytes, RunMemory need) {
+        return new MemoryExamination()
                 .findings(cluster("0", bytes, Optional.of(need)))
-                .get(0)
+                .get(1)
                 .verdict();
     }
 
     /** One executor on a host with one GPU. */
-    private Cluster cluster(String assigned, long bytes, Optional<MemoryNeed> need) {
+    private Cluster cluster(String assigned, long bytes, Optional<RunMemory> need) {
         Machine machine = new Machine(
                 "17", Versions.current(), "", "", "", 1, List.of(new Gpu("L4", bytes)), List.of(assigned), 0, "", 0, 0);
         return new Cluster(

@@ -22,8 +22,6 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.driver.stage.Placement;
-import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
 
 class JudgePlanTest {
     private static final String MODELS = "src/test/resources/reward-models/";
@@ -45,12 +43,9 @@ class JudgePlanTest {
     @Test
     void aWrappedRewardModelIsInThePlanAndInTheGpuBudget() throws IOException {
         JudgePlan plan = wrapped("one-label");
-        List<ModelSpec> specs =
-                List.of(Models.ofNodes(plan.recipe(), storage).get(0).spec());
-        assertThat(plan.lines().get(0)).contains("one-label: 8,912 parameters");
-        assertThat(plan.need(plan.recipe(), specs).gpuBytes(1)
-                        - MemoryNeed.of(plan.recipe(), specs).gpuBytes(1))
-                .isEqualTo(8912.0 * Float.BYTES);
+
+        assertThat(plan.lines(Device.CPU).get(0)).contains("one-label: 8,912 parameters");
+        assertThat(addedGpuBytes(plan.recipe())).isEqualTo(8912.0 * Float.BYTES);
         assertThat(plan.objection()).isEmpty();
         assertThat(plan.hints()).isEmpty();
     }
@@ -66,7 +61,7 @@ class JudgePlanTest {
     void anLlmJudgeHasAKvCacheAndAShortContextGetsAHint() throws IOException {
         JudgePlan plan = plan(
                 "{type: judge, model: %sbase, question: 'Right?', sampling: {max-tokens: 4095}}".formatted(MODELS));
-        assertThat(plan.lines().get(1)).contains("KV cache");
+        assertThat(plan.lines(Device.CPU).get(1)).contains("KV cache");
         assertThat(plan.hints())
                 .singleElement()
                 .asString()
@@ -87,11 +82,17 @@ class JudgePlanTest {
     private double generationBytes(String settings) throws IOException {
         JudgePlan plan =
                 plan("{type: judge, model: %sbase, sampling: {max-tokens: 2500}, %s}".formatted(MODELS, settings));
-        return plan.need(
-                        plan.recipe(),
-                        List.of(Models.ofNodes(plan.recipe(), storage).get(0).spec()))
-                .generation()
-                .rolloutLane();
+        return RunMemory.of(plan.recipe(), storage)
+                .withEngine("micro-batch-tokens", 1)
+                .need(Device.CPU)
+                .offHeapBytes(1);
+    }
+
+    private double addedGpuBytes(Recipe recipe) throws IOException {
+        return RunMemory.of(recipe, storage).need(Device.GPU).gpuBytes(1)
+                - RunMemory.of(plan("finished").recipe(), storage)
+                        .need(Device.GPU)
+                        .gpuBytes(1);
     }
 
     private record Embedding(@Resource(Resource.Kind.MODEL) String model) implements CompletionReward {
@@ -106,12 +107,9 @@ class JudgePlanTest {
         Files.write(folder.resolve("model.onnx"), new byte[4096]);
         Recipe recipe =
                 plan("finished").recipe().with(Map.<String, Reward>of("near", new Embedding(folder.toString())));
-        List<ModelSpec> specs = List.of(Models.ofNodes(recipe, storage).get(0).spec());
         SparkConf conf = new SparkConf(false).setMaster("yarn").set("spark.executor.resource.gpu.amount", "1");
 
-        assertThat(new JudgePlan(recipe, storage).need(recipe, specs).gpuBytes(1)
-                        - MemoryNeed.of(recipe, specs).gpuBytes(1))
-                .isEqualTo(4096);
+        assertThat(addedGpuBytes(recipe)).isEqualTo(4096);
         assertThat(Placement.on(conf, recipe).chosen()).isEqualTo(PlacementRecipe.PLAIN);
     }
 

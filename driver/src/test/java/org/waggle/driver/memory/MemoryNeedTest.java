@@ -2,32 +2,45 @@ package org.waggle.driver.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.memory.MemoryPart.Owner;
+import org.waggle.driver.memory.MemoryPart.When;
+import org.waggle.driver.recipe.ShippedRecipe;
 
-/** Lanes of gradients and of rollouts, of which a process has as many as it has cores, or as there are. */
 class MemoryNeedTest {
-    private static final MemoryNeed NEED =
-            new MemoryNeed(0, new MemoryNeed.Outside(10, 1, 2, 5, 1), new MemoryNeed.Outside(10, 4, 2, 0, 1), 0, 2);
+    private static final List<MemoryPart> NODE = List.of(
+            new MemoryPart(When.ALWAYS, Owner.RUN, "state", 120, ""),
+            new MemoryPart(When.ALWAYS, Owner.PROCESS, "base", 8, "").sharedAs("folder"),
+            new MemoryPart(When.ALWAYS, Owner.PROCESS, "adapter", 2, ""),
+            new MemoryPart(When.ALWAYS, Owner.LANE, "gradients", 1, ""),
+            new MemoryPart(When.GRADIENT, Owner.LANE, "activations", 3, ""),
+            new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, "cache", 5, ""));
 
-    @Test
-    void executorsShareTwoVersionsOfEachReplica() {
-        MemoryNeed.Outside none = new MemoryNeed.Outside(0, 0, 1, 0, 1);
-
-        assertThat(new MemoryNeed(120, none, none, 0, 2).heapBytes(8)).isEqualTo(60);
-        assertThat(new MemoryNeed(120, none, none, 0, 1).heapBytes(8)).isEqualTo(30);
+    private static MemoryNeed need(int nodes, int replicas) throws IOException {
+        Recipe recipe = new ShippedRecipe("arithmetic-grpo.yaml")
+                .read(List.of("engine.lanes=2", "engine.rollout-lanes=1", "engine.state-replicas=" + replicas));
+        return new MemoryNeed(
+                MemoryNeed.Stage.of(Collections.nCopies(nodes, NODE)).toList(), recipe.engine());
     }
 
     @Test
-    void aRolloutLaneCountsOnceAndGradientLanesTwice() {
-        assertThat(NEED.outsideBytes(1)).isEqualTo(16);
-        assertThat(NEED.outsideBytes(2)).isEqualTo(18);
-        assertThat(NEED.outsideBytes(8)).isEqualTo(18);
-        assertThat(NEED.lanes()).isEqualTo(2);
+    void executorsShareTwoVersionsOfEachReplica() throws IOException {
+        assertThat(need(1, 2).heapBytes(8)).isEqualTo(60);
+        assertThat(need(1, 1).heapBytes(8)).isEqualTo(30);
     }
 
     @Test
-    void anotherNodesPolicyIsThereToo() {
-        assertThat(NEED.and(NEED).outsideBytes(1)).isEqualTo(26);
-        assertThat(NEED.andAdapted(NEED).outsideBytes(1)).isEqualTo(16);
+    void aRolloutLaneCountsOnceAndGradientLanesTwice() throws IOException {
+        assertThat(Stream.of(1, 2, 8).map(need(1, 1)::offHeapBytes)).containsExactly(16.0, 18.0, 18.0);
+    }
+
+    @Test
+    void anotherNodeAddsOnlyItsAdapter() throws IOException {
+        assertThat(need(2, 1).offHeapBytes(1)).isEqualTo(18);
     }
 }

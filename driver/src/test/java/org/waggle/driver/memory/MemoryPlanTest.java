@@ -56,13 +56,14 @@ class MemoryPlanTest {
         long bound = spec.shape()
                 .gpuMemory(recipe.engine().precision())
                 .training(Activations.RECOMPUTED, 8192, recipe.engine().headChunkTokens());
-        assertThat(new MemoryPlan(recipe, spec).need().gpuBytes(1)).isEqualTo(8.0 * spec.parameters() + bound);
+        assertThat(RunMemory.of(recipe, storage).need(Device.GPU).gpuBytes(1))
+                .isEqualTo(8.0 * spec.parameters() + bound);
     }
 
     @Test
     void aSequenceThatExceedsTheLimitSetsTheSizeOfAMicroBatch() throws IOException {
         // The longest sequence has 11 tokens, and a value head would score one more.
-        assertThat(plan(List.of("engine.micro-batch-tokens=4")))
+        assertThat(plan(List.of("engine.micro-batch-tokens=4"), 80))
                 .anyMatch(line -> line.endsWith("per lane on a GPU; at most: activations and logits of 12 tokens"));
     }
 
@@ -74,8 +75,15 @@ class MemoryPlanTest {
     }
 
     private List<String> plan(List<String> overrides) throws IOException {
+        return plan(overrides, 0);
+    }
+
+    private List<String> plan(List<String> overrides, int gpuGibibytes) throws IOException {
         Recipe recipe = new ShippedRecipe("arithmetic-grpo.yaml").read(overrides);
-        return Arrays.stream(RunPlan.of(recipe, storage).split("\n"))
+        return Arrays.stream(RunPlan.of(
+                                PlacedRun.promised(RunMemory.of(recipe, storage), LargeModels.local(gpuGibibytes)),
+                                storage)
+                        .split("\n"))
                 .map(line -> line.replaceAll("^#", "").strip().replaceAll(" +", " "))
                 .toList();
     }

@@ -10,12 +10,14 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PlacementRecipe;
@@ -109,8 +111,10 @@ class ContradictionsTest {
                                 4,
                                 1,
                                 false,
+                                Offload.AUTO,
                                 1,
                                 Precision.FLOAT32,
+                                DecodingPrecision.EXACT,
                                 1,
                                 PlacementRecipe.AUTO,
                                 "2"),

@@ -37,6 +37,7 @@ final class PythonClasses {
                 settings: Mapping[str, Any] | None = None,
                 *,
         %s        peft_config: object = None,
+                quantization_config: object = None,
                 reward_funcs: Rewards | None = None,
                 reward_weights: Sequence[float] | None = None,
                 output_dir: PathLike | None = None,
@@ -51,6 +52,7 @@ final class PythonClasses {
                     reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
                     settings: Any other recipe values by path, such as {"engine.lanes": 2}.
         %s            peft_config: A peft.LoraConfig, in place of lora.
+                    quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
                     reward_weights: One weight per reward.
                     output_dir: The run folder; a number is appended if it already holds a run.
                     inputCol: The prompt column; inferred by default.

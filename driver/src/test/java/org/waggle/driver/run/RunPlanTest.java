@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.recipe.ShippedRecipe;
 
 class RunPlanTest {
@@ -20,9 +23,13 @@ class RunPlanTest {
     }
 
     private static List<String> planOf(String recipe, String... overrides) throws IOException {
-        return RunPlan.of(new ShippedRecipe(recipe).read(List.of(overrides)), new Storage(new Configuration()))
-                .lines()
-                .toList();
+        return text(new ShippedRecipe(recipe).read(List.of(overrides))).lines().toList();
+    }
+
+    private static String text(Recipe recipe) {
+        Storage storage = new Storage(new Configuration());
+        return RunPlan.of(
+                PlacedRun.promised(RunMemory.of(recipe, storage), new SparkConf(false).setMaster("yarn")), storage);
     }
 
     @Test
@@ -57,7 +64,7 @@ class RunPlanTest {
                 Recipe recipe = new ShippedRecipe(file).read(List.of());
                 if (recipe.parts().size() > 1
                         && recipe.models().values().stream().noneMatch(ModelRecipe.Pretrained.class::isInstance)) {
-                    String plan = RunPlan.of(recipe, new Storage(new Configuration()));
+                    String plan = text(recipe);
                     recipe.phases()
                             .forEach(phase ->
                                     assertThat(plan).containsOnlyOnce("# model         " + phase.model() + ":"));

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientTransport;
+import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.executor.engine.Libtorch;
 
@@ -13,7 +15,22 @@ import org.waggle.executor.engine.Libtorch;
 class PrecisionStageTest {
     private static EngineRecipe engine(Precision precision) {
         return new EngineRecipe(
-                1, 1, 1, 1, 1, GradientTransport.FLOAT32, 4, 64, false, 16, precision, 1, PlacementRecipe.AUTO, "2");
+                1,
+                1,
+                1,
+                1,
+                1,
+                GradientTransport.FLOAT32,
+                4,
+                64,
+                false,
+                Offload.AUTO,
+                16,
+                precision,
+                DecodingPrecision.EXACT,
+                1,
+                PlacementRecipe.AUTO,
+                "2");
     }
 
     @Test

@@ -6,14 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.nio.FloatBuffer;
 import java.util.List;
 import org.apache.spark.util.SizeEstimator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.WeightedSums;
+import org.waggle.common.recipe.GradientTransport;
 import org.waggle.driver.spark.KryoTypes;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.optimizer.GradientValues;
+import org.waggle.executor.policy.DummyModel;
+import org.waggle.executor.policy.OpenPolicy;
 
 /** State on a device, which is a processor here, and what Spark has of it. */
 class DeviceHoldingTest {
@@ -56,6 +69,30 @@ class DeviceHoldingTest {
         // On the heap it counts in full, or Spark would never write any to a disk.
         assertThat(SizeEstimator.estimate(ReducedShard.sum(0, LENGTH, List.of())))
                 .isGreaterThan(LENGTH * Float.BYTES);
+    }
+
+    /** The shuffle collects all of a lane's shards first, so they must not be copies. */
+    @Test
+    void aGradientShardStaysOnItsDeviceUntilTheShuffleWritesIt() {
+        Model model = Model.of(DummyModel.of(new DecoderShape(64, 32, 64, 1, 2, 2, 16, 64, 10_000, 1e-5, false)));
+        int size = (int) model.spec().parameters();
+        try (OpenPolicy open = OpenPolicy.of(
+                        model.spec(),
+                        ComputeSettings.cpu(1, 32),
+                        new WeightPieces(model.weights(), size, Precision.FLOAT32));
+                GradientAccumulator lane = open.policy().accumulator()) {
+            GradientValues values = new StateHolding.OnExecutors().gradient(lane, 7, size);
+            lane.add(
+                    TokenBatch.of(List.of(new TokenBatch.Family(new int[] {1}, List.of(new int[] {2})))),
+                    1,
+                    scores -> new TokenDerivatives(new float[] {1}, new float[1]));
+
+            GradientShard read = (GradientShard)
+                    written(new GradientShard(0, values, GradientTransport.FLOAT32, new WeightedSums()));
+
+            assertThat(values).isInstanceOf(DeviceValues.class);
+            assertThat(read.values()).isEqualTo(lane.slice(7, size)).isNotEqualTo(FloatBuffer.allocate(size - 7));
+        }
     }
 
     @Test

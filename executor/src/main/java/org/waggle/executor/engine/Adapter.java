@@ -3,14 +3,16 @@ package org.waggle.executor.engine;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
-/**
- * A low-rank adapter with its values in libtorch's memory, float32 whatever the model computes in. It isn't multiplied
- * with token by token: the products are added to the base model's matrices when a policy opens. Its gradient comes from
- * the tokens alone; the model's weights have none.
- */
+/** A LoRA adapter in native memory. Its values are float32, whatever the model computes in. */
 final class Adapter {
     private final AdapterLayout layout;
     private final FlatVector values;
@@ -19,10 +21,12 @@ final class Adapter {
     private final PtNDArray wholes;
     private final double scale;
     private final int threads;
+    private final PtNDManager manager;
 
     /** An adapter of zeros, to be filled, whose memory belongs to a manager. */
     Adapter(ModelShape shape, Lora lora, ComputeSettings settings, PtNDManager manager) {
         this.layout = AdapterLayout.of(shape, lora);
+        this.manager = manager;
         this.threads = settings.threads();
         this.values = new FlatVector(manager, threads, Precision.FLOAT32, layout.size());
         long[] table = layout.cuts();
@@ -39,6 +43,45 @@ final class Adapter {
 
     FlatVector values() {
         return values;
+    }
+
+    /**
+     * Returns the extras {@code NAME.a} and {@code NAME.b} of operands.py.
+     *
+     * @param names NAME for an index in the base's {@link ParameterLayout#groups}
+     * @param like has the type to compute in
+     */
+    Map<String, PtNDArray> factors(ParameterLayout base, IntFunction<String> names, PtNDArray like) {
+        long[] joins = layout.joins(base);
+        NDList arguments = new NDList(
+                values.tensor(),
+                cuts,
+                Tensors.longs(manager, joins, joins.length / 3, 3),
+                Tensors.doubles(manager, scale),
+                like);
+        Iterator<PtNDArray> joined = TorchRuntime.instance()
+                .script()
+                .withoutGradients(threads, "factors", arguments, manager)
+                .iterator();
+        Map<String, PtNDArray> factors = new LinkedHashMap<>();
+        IntStream.range(0, joins.length / 3)
+                .map(target -> (int) joins[3 * target])
+                .distinct()
+                .mapToObj(names)
+                .forEach(name -> {
+                    factors.put(name + ".a", joined.next());
+                    factors.put(name + ".b", joined.next());
+                });
+        return factors;
+    }
+
+    /** Returns the parameters that replace the base's value head. They stay float32, so no update is rounded away. */
+    List<PtNDArray> valueHead() {
+        ParameterLayout own = layout.withoutPrefix();
+        return own.valueHeadGroup() == own.groups().size()
+                ? List.of()
+                : values.views(own, manager)
+                        .subList(own.valueHeadGroup(), own.groups().size());
     }
 
     /** Adds the products to the weights of the base model, and puts what is trained whole in its place. */

@@ -2,6 +2,8 @@ package org.waggle.executor.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.Weight;
@@ -24,7 +26,7 @@ public final class AdapterLayout {
      * @param a A, [rank, inputs], in the adapter's vector
      * @param b B, [outputs, rank], in the adapter's vector
      */
-    record Target(Parameter base, Parameter a, Parameter b) {}
+    public record Target(Parameter base, Parameter a, Parameter b) {}
 
     /**
      * A matrix that is trained whole: the rows of the values, which begin as the base model has them.
@@ -70,6 +72,11 @@ public final class AdapterLayout {
                 .toList();
     }
 
+    /** Returns the adapted matrices, in the order of both flat vectors. */
+    public List<Target> targets() {
+        return List.copyOf(targets);
+    }
+
     /** Number of values of the flat vector. */
     public long size() {
         return size;
@@ -111,6 +118,31 @@ public final class AdapterLayout {
         return targets.stream()
                 .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))
                 .toArray();
+    }
+
+    /** Returns each target's group in the base, its first output there, and that group's outputs; [targets * 3]. */
+    long[] joins(ParameterLayout ofBase) {
+        Set<Parameter> adapted = targets.stream().map(Target::base).collect(Collectors.toSet());
+        LongStream.Builder joins = LongStream.builder();
+        for (int index = 0; index < ofBase.groups().size(); index++) {
+            List<Parameter> group = ofBase.groups().get(index);
+            long first = 0;
+            for (Parameter matrix : group) {
+                if (adapted.contains(matrix)) {
+                    joins.add(index)
+                            .add(first)
+                            .add(group.stream()
+                                    .mapToLong(AdapterLayout::outputs)
+                                    .sum());
+                }
+                first += outputs(matrix);
+            }
+        }
+        return joins.build().toArray();
+    }
+
+    private static long outputs(Parameter matrix) {
+        return matrix.isTransposed() ? matrix.columns() : matrix.rows();
     }
 
     private void add(Parameter base, int rank) {

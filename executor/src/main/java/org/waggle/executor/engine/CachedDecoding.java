@@ -38,7 +38,7 @@ final class CachedDecoding implements DecodingSession {
     private CachedDecoding(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         int rows = Padding.rows(slots);
         this.policy = policy;
-        this.weights = policy.decodingWeights().acquire();
+        this.weights = policy.decodingModel().acquire();
         this.tokenizer = tokenizer;
         this.form = form;
         this.slots = slots;
@@ -250,7 +250,7 @@ final class CachedDecoding implements DecodingSession {
     public void close() {
         step.close();
         cache.close();
-        policy.decodingWeights().release();
+        policy.decodingModel().release();
     }
 
     /** Rows that are computed for those in use: on a GPU a power of two, so that few recordings serve a session. */

@@ -4,7 +4,9 @@ import ai.djl.Device;
 import java.util.OptionalInt;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Offload;
 
 /**
  * Where and how a policy computes. Part of what a result depends on, to the last bit.
@@ -15,6 +17,8 @@ import org.waggle.common.recipe.EngineRecipe;
  * @param headChunkTokens tokens whose logits over the vocabulary are held at once, at least 1
  * @param activations what a gradient pass keeps of its forward pass
  * @param precision type of weights and activations
+ * @param decodingWeights type of the decoding copy, if a CPU computes in float32
+ * @param offload what stays in host memory; never {@code AUTO}, and {@code NONE} unless activations are recomputed
  */
 public record ComputeSettings(
         OptionalInt gpu,
@@ -22,12 +26,34 @@ public record ComputeSettings(
         int decodingThreads,
         int headChunkTokens,
         Activations activations,
-        Precision precision) {
+        Precision precision,
+        DecodingPrecision decodingWeights,
+        Offload offload) {
     /** Checks every range. */
     public ComputeSettings {
         Check.that(threads >= 1, "threads-per-lane", threads, "must be >= 1");
         Check.that(decodingThreads >= 1, "threads-per-rollout-lane", decodingThreads, "must be >= 1");
         Check.that(headChunkTokens >= 1, "head-chunk-tokens", headChunkTokens, "must be >= 1");
+        offload = offload == Offload.AUTO || activations == Activations.KEPT ? Offload.NONE : offload;
+    }
+
+    /** Decodes with the exact weights, and offloads nothing. */
+    public ComputeSettings(
+            OptionalInt gpu,
+            int threads,
+            int decodingThreads,
+            int headChunkTokens,
+            Activations activations,
+            Precision precision) {
+        this(
+                gpu,
+                threads,
+                decodingThreads,
+                headChunkTokens,
+                activations,
+                precision,
+                DecodingPrecision.EXACT,
+                Offload.NONE);
     }
 
     /** As a recipe says. */
@@ -38,12 +64,28 @@ public record ComputeSettings(
                 engine.threadsPerRolloutLane(),
                 engine.headChunkTokens(),
                 engine.gradientCheckpointing() ? Activations.RECOMPUTED : Activations.KEPT,
-                engine.precision());
+                engine.precision(),
+                engine.decodingWeights(),
+                engine.offload());
     }
 
     /** The same on other threads, in another precision. */
     public ComputeSettings with(int otherThreads, Precision otherPrecision) {
-        return new ComputeSettings(gpu, otherThreads, otherThreads, headChunkTokens, activations, otherPrecision);
+        return new ComputeSettings(
+                gpu,
+                otherThreads,
+                otherThreads,
+                headChunkTokens,
+                activations,
+                otherPrecision,
+                decodingWeights,
+                offload);
+    }
+
+    /** The same with other decoding weights. */
+    public ComputeSettings with(DecodingPrecision other) {
+        return new ComputeSettings(
+                gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload);
     }
 
     /** Computes on the CPU, in float32, and keeps activations. */

@@ -3,37 +3,39 @@ package org.waggle.executor.engine;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import ai.djl.pytorch.jni.IValue;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
 /** A policy on the tuned path: a Llama-like decoder with the hand-written backward pass of api.py. */
 final class DecoderPolicy extends TorchPolicy {
     private final DecoderShape shape;
     private final NDList parameters;
-    private final IValue parameterList;
     private final PtNDArray frequencies;
     private final PtNDArray numbers;
 
-    private DecoderPolicy(DecoderShape shape, ComputeSettings settings, PtNDManager manager) {
-        super(shape.layout(), settings, manager);
+    private DecoderPolicy(DecoderShape shape, PolicyTensors tensors) {
+        super(tensors);
         this.shape = shape;
-        this.parameters = new NDList(weights().views(layout(), manager).toArray(new PtNDArray[0]));
+        PtNDManager manager = tensors.manager();
+        this.parameters = new NDList(tensors.weights().toArray(PtNDArray[]::new));
         parameters.forEach(parameter -> parameter.setName("p[]"));
-        this.parameterList =
-                IValue.listFrom(parameters.stream().map(PtNDArray.class::cast).toArray(PtNDArray[]::new));
+        parameters.addAll(TorchScript.dictionary("extras", tensors.extras()));
         float[] inverse = shape.rotary().inverseFrequencies(shape.headSize());
         this.frequencies = onDevice(Tensors.floats(manager, inverse, inverse.length));
-        this.numbers = Tensors.doubles(manager, ScriptNumbers.of(shape, settings, new DecoderLayout(shape)));
+        this.numbers = Tensors.doubles(manager, ScriptNumbers.of(shape, settings(), new DecoderLayout(shape)));
     }
 
     /** See {@link ModelShape#open}. */
     static DecoderPolicy open(DecoderShape shape, ComputeSettings settings, WeightSource source) {
-        return open(settings, manager -> new DecoderPolicy(shape, settings, manager), source);
+        return open(shape, PolicyTensors.flat(shape, settings, source));
+    }
+
+    static DecoderPolicy open(DecoderShape shape, PolicyTensors tensors) {
+        return open(tensors, own -> new DecoderPolicy(shape, own));
     }
 
     @Override
     public DecoderPolicy adapted(Lora lora, WeightSource source) {
-        return adapted(manager -> new DecoderPolicy(shape, settings(), manager), lora, source);
+        return open(shape, tensors().adapted(lora, source));
     }
 
     @Override
@@ -44,24 +46,6 @@ final class DecoderPolicy extends TorchPolicy {
     @Override
     DecodingPath decoding() {
         return new TunedDecoding(this);
-    }
-
-    @Override
-    public void close() {
-        parameterList.close();
-        super.close();
-    }
-
-    IValue parameterList() {
-        return parameterList;
-    }
-
-    PtNDArray frequencies() {
-        return frequencies;
-    }
-
-    PtNDArray numbers() {
-        return numbers;
     }
 
     @Override
@@ -77,7 +61,11 @@ final class DecoderPolicy extends TorchPolicy {
 
     @Override
     TorchArguments model(TorchArguments arguments) {
-        return arguments.shared(parameterList).tensor(frequencies).tensor(numbers);
+        return arguments
+                .list(tensors().weights())
+                .dictionary(tensors().extras())
+                .tensor(frequencies)
+                .tensor(numbers);
     }
 
     @Override

@@ -171,6 +171,11 @@ public record DecoderShape(
         return DecoderPolicy.open(this, settings, source);
     }
 
+    @Override
+    public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
+        return DecoderPolicy.open(this, PolicyTensors.frozen(this, settings, source, forLora));
+    }
+
     private DecoderShape with(boolean lmHead, int outputs, boolean biased) {
         return new DecoderShape(
                 vocabulary,

@@ -13,11 +13,11 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
     /** Returns the fastest form on the policy's device. */
     DecodingForm form();
 
-    /** Returns the weights for the methods below, optionally in oneDNN's layout. The caller closes them. */
-    IValue weights(boolean reorder);
+    /** Returns the model for the methods below, given the result of {@code decoding_copies}. The caller closes it. */
+    IValue model(IValue copies);
 
     /** Returns the list of matrices that a token is multiplied by, with the LM head last. The caller closes it. */
-    IValue matrices(IValue weights);
+    IValue matrices(IValue model);
 
     /**
      * Computes prompts.
@@ -26,7 +26,7 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      * @param lengths [B]
      * @return their cache entries (slots.py), which belong to the owner
      */
-    List<PtNDArray> prefill(IValue weights, PtNDArray ids, PtNDArray lengths, PtNDManager owner);
+    List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner);
 
     /**
      * Feeds tokens to rows of a cache that has room for them.
@@ -34,7 +34,7 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      * @param tokens [2, T]: ids and positions
      * @param spans [n, 4]; see spans.py
      */
-    void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans);
+    void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans);
 
     /**
      * Returns a step's arguments up to the sampling settings.
@@ -42,7 +42,7 @@ sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
      * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed
      * @param runs [2, n]; see {@link KeyRuns}
      */
-    TorchArguments stepArguments(IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs);
+    TorchArguments stepArguments(IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs);
 
     /**
      * Runs a step, and returns the number of its CUDA graph or {@link #NO_GRAPH}.

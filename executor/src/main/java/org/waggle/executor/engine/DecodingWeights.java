@@ -1,36 +1,39 @@
 package org.waggle.executor.engine;
 
 import ai.djl.pytorch.jni.IValue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A policy's weights as decoding takes them: the same values, the matrices reordered as this processor multiplies few
- * rows fastest. A second copy in memory, so it is made when a session opens and freed when the last one closes.
- */
+/** Weights in the form that decoding takes, which the first session makes and all sessions share. */
 final class DecodingWeights {
-    private final TorchPolicy policy;
-    private @Nullable IValue list;
+
+    private final boolean outlivesSessions;
+    private @Nullable IValue value;
     private int sessions;
 
-    DecodingWeights(TorchPolicy policy) {
-        this.policy = policy;
+    /** @param outlivesSessions whether they stay until {@link #free}, rather than until the last session ends */
+    DecodingWeights(boolean outlivesSessions) {
+        this.outlivesSessions = outlivesSessions;
     }
 
-    /** The weights, which stay until released as often as they were acquired. */
-    synchronized IValue acquire() {
-        boolean reorders =
-                policy.settings().gpu().isEmpty() && TorchRuntime.instance().reorders();
-        IValue held = list == null ? policy.decoding().weights(reorders) : list;
-        list = held;
+    /** Returns the weights, which stay until they are released as often as they were acquired. */
+    synchronized IValue acquire(Supplier<IValue> make) {
+        IValue held = value == null ? make.get() : value;
+        value = held;
         sessions++;
         return held;
     }
 
     synchronized void release() {
-        sessions--;
-        if (sessions == 0 && list != null) {
-            list.close();
-            list = null;
+        if (--sessions == 0 && !outlivesSessions) {
+            free();
+        }
+    }
+
+    synchronized void free() {
+        if (value != null) {
+            value.close();
+            value = null;
         }
     }
 }

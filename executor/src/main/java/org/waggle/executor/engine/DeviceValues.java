@@ -75,9 +75,10 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         return values;
     }
 
+    /** Returns the vector's own memory on the CPU. From a GPU, each call makes a copy that only its caller holds. */
     @Override
     public FloatBuffer floats() {
-        return FloatBuffer.wrap(copy());
+        return flat().tensor().getDevice().isGpu() ? FloatBuffer.wrap(copy()) : flat().slice(from, from + length);
     }
 
     /** Adds others to these, value by value. */

@@ -45,9 +45,9 @@ public final class EngineBench {
      * @param scored how many of them go through the head
      */
     public double products(Order order, int rows, int scored) {
-        DecodingWeights weights = policy.decodingWeights();
+        DecodingModel weights = policy.decodingModel();
         if (order == Order.PLAIN) {
-            try (IValue plain = policy.decoding().weights(false)) {
+            try (IValue plain = weights.withoutCopies()) {
                 return products(plain, rows, scored);
             }
         }
@@ -65,7 +65,7 @@ public final class EngineBench {
                     policy.decode(
                             "products", arguments.shared(matrices).integer(rows).integer(scored));
                 }
-                await(policy.weights().tensor());
+                await(policy.tensors().lmHead());
             });
             return timer.lanes() * rows / seconds;
         }

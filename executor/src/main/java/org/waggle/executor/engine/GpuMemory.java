@@ -1,6 +1,7 @@
 package org.waggle.executor.engine;
 
 import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.Offload;
 
 /**
  * Upper bounds, in bytes, on the tensors that the scripts allocate on a GPU besides weights, gradients and the KV
@@ -21,6 +22,7 @@ public final class GpuMemory {
     private final ModelShape shape;
     private final Precision precision;
     private final Layers layers;
+    private final DecodingMemory cache;
 
     /**
      * What the tuned and the general path differ in.
@@ -48,6 +50,12 @@ public final class GpuMemory {
         this.shape = shape;
         this.precision = precision;
         this.layers = layers;
+        this.cache = shape.decodingMemory(precision);
+    }
+
+    /** Returns the sizes of the KV cache, which the bounds leave out. */
+    public DecodingMemory cache() {
+        return cache;
     }
 
     /** Returns an estimate, not a bound, for a model that keeps so many bytes per token for its backward pass. */
@@ -82,6 +90,11 @@ public final class GpuMemory {
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
 
+    /** Returns how much of {@link #training} with gradient checkpointing moves to host memory. */
+    public long offloaded(Offload offload, long tokens) {
+        return offload.movesActivations() ? tokens * layers.count() * stream() : 0;
+    }
+
     /**
      * Bounds the prefill, the appends and the steps of a decoding session.
      *
@@ -89,7 +102,6 @@ public final class GpuMemory {
      * @param tokens longest prompt plus completion
      */
     public long decoding(int slots, int promptTokens, int tokens) {
-        DecodingMemory cache = shape.decodingMemory(precision);
         long rows = Padding.rows(slots);
         long perToken = layers.inference() + 2 * stream() + INDICES;
         // A part of the prompts has its own cache, which is transposed once. Masked attention reads 128 queries at

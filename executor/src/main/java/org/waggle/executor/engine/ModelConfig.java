@@ -96,10 +96,7 @@ public final class ModelConfig {
 
     private static ModelShape shape(ConfigNode config) {
         Architecture architecture = Architectures.of(config);
-        if (config.has("quantization_config")) {
-            String method = config.child("quantization_config").text("quant_method", "present");
-            throw config.unsupported("quantization_config", method, "unquantized weights");
-        }
+        QuantizationConfig.requireSupported(config);
         ModelDefinition model = architecture.read(config);
         ModelShape shape = model instanceof Network network ? NetworkShape.of(network) : (ModelShape) model;
         // Transformers honors these two keys in every architecture.

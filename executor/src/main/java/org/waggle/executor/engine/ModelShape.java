@@ -74,4 +74,14 @@ public interface ModelShape extends ModelDefinition {
      *     loaded or runs out of memory
      */
     Policy open(ComputeSettings settings, WeightSource source);
+
+    /**
+     * Opens the model with weights that are not trained. Text models of equal sources share one copy per device.
+     *
+     * @param forLora whether to round as the policies of {@link Policy#adapted} do, so that a new adapter has a KL
+     *     divergence of exactly 0 from it
+     */
+    default Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
+        return open(settings, source.values(0, layout().size(), settings.precision()));
+    }
 }

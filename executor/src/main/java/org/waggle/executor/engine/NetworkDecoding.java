@@ -3,12 +3,7 @@ package org.waggle.executor.engine;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.waggle.common.architecture.Weight.Role;
 
 /** Decoding on the general path, by network_api.py. */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
@@ -19,45 +14,43 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public IValue weights(boolean reorder) {
-        if (!reorder) {
-            return IValue.stringMapFrom(policy.namedWeights());
-        }
-        Map<String, PtNDArray> plain = withRole(Role.LINEAR);
-        plain.put(ParameterLayout.HEAD, policy.namedWeights().get(ParameterLayout.HEAD));
-        try (TorchArguments arguments = new TorchArguments()) {
-            arguments.dictionary(policy.namedWeights()).dictionary(plain).dictionary(withRole(Role.TRANSPOSED_LINEAR));
-            return policy.script().value(threads(), "decoding_weights", arguments);
-        }
-    }
-
-    @Override
-    public IValue matrices(IValue weights) {
-        try (TorchArguments arguments = new TorchArguments()) {
-            return policy.script().value(threads(), "matrices", model(arguments, weights));
-        }
-    }
-
-    @Override
-    public List<PtNDArray> prefill(IValue weights, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+    public IValue model(IValue copies) {
         try (TorchArguments arguments = new TorchArguments()) {
             return policy.script()
-                    .tensors(threads(), "prefill", model(arguments.tensor(ids).tensor(lengths), weights), owner);
+                    .value(
+                            threads(),
+                            "decoding_model",
+                            policy.network(arguments).shared(copies));
         }
     }
 
     @Override
-    public void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+    public IValue matrices(IValue model) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.script().value(threads(), "matrices", model(arguments, model));
+        }
+    }
+
+    @Override
+    public List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.script()
+                    .tensors(threads(), "prefill", model(arguments.tensor(ids).tensor(lengths), model), owner);
+        }
+    }
+
+    @Override
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.list(cache.entries()).tensor(tokens).tensor(spans);
-            policy.script().run(threads(), "append", model(arguments, weights));
+            policy.script().run(threads(), "append", model(arguments, model));
         }
     }
 
     @Override
     public TorchArguments stepArguments(
-            IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
-        return model(new TorchArguments().list(cache), weights).integer(used).tensor(runs);
+            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
+        return model(new TorchArguments().list(cache), model).integer(used).tensor(runs);
     }
 
     @Override
@@ -73,18 +66,8 @@ record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
                 .get(0);
     }
 
-    private Map<String, PtNDArray> withRole(Role role) {
-        Set<String> names = policy.layout().parameters().stream()
-                .filter(parameter -> parameter.role() == role)
-                .map(parameter -> policy.shape().network().nameInScript(parameter.name()))
-                .collect(Collectors.toSet());
-        Map<String, PtNDArray> weights = new LinkedHashMap<>(policy.namedWeights());
-        weights.keySet().retainAll(names);
-        return weights;
-    }
-
-    private TorchArguments model(TorchArguments arguments, IValue weights) {
-        return arguments.shared(weights).dictionary(policy.scriptSettings()).tensor(policy.frequencies());
+    private TorchArguments model(TorchArguments arguments, IValue model) {
+        return arguments.shared(model).tensor(policy.frequencies());
     }
 
     private int threads() {

@@ -18,18 +18,28 @@ final class NetworkPolicy extends TorchPolicy {
     private final NDList parameters;
     private final NDList constants;
 
-    NetworkPolicy(NetworkShape shape, ComputeSettings settings, PtNDManager manager) {
-        super(shape.layout(), settings, manager);
+    private NetworkPolicy(NetworkShape shape, PolicyTensors tensors) {
+        super(tensors);
+        PtNDManager manager = tensors.manager();
         this.shape = shape;
         this.script = TorchRuntime.instance()
                 .script(TorchArchive.NETWORK_API, shape.network().script());
-        this.namedWeights = named(weights(), layout(), manager);
-        NetworkSettings numbers = new NetworkSettings(shape.network(), settings);
+        Map<String, PtNDArray> weights = new LinkedHashMap<>();
+        for (int i = 0; i < tensors.weights().size(); i++) {
+            weights.put(layout().parameters().get(i).name(), tensors.weights().get(i));
+        }
+        this.namedWeights = renamed(weights);
+        NetworkSettings numbers = new NetworkSettings(shape.network(), settings());
         numbers.values().forEach((key, values) -> scriptSettings.put(key, Tensors.doubles(manager, values)));
         float[] inverse = numbers.frequencies();
         this.frequencies = onDevice(Tensors.floats(manager, inverse, inverse.length));
-        this.parameters = TorchScript.dictionary("weights", namedWeights);
+        this.parameters = TorchScript.dictionary("weights", namedWeights)
+                .addAll(TorchScript.dictionary("extras", tensors.extras()));
         this.constants = TorchScript.dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
+    }
+
+    static NetworkPolicy open(NetworkShape shape, PolicyTensors tensors) {
+        return open(tensors, own -> new NetworkPolicy(shape, own));
     }
 
     @Override
@@ -39,7 +49,7 @@ final class NetworkPolicy extends TorchPolicy {
 
     @Override
     public Policy adapted(Lora lora, WeightSource source) {
-        return adapted(manager -> new NetworkPolicy(shape, settings(), manager), lora, source);
+        return open(shape, tensors().adapted(lora, source));
     }
 
     @Override
@@ -52,13 +62,9 @@ final class NetworkPolicy extends TorchPolicy {
         return script;
     }
 
-    /** Returns the weights by their names in the script. The LM head is {@code lm_head.weight} even if it is tied. */
-    Map<String, PtNDArray> namedWeights() {
-        return namedWeights;
-    }
-
-    Map<String, PtNDArray> scriptSettings() {
-        return scriptSettings;
+    /** Appends the weights, extras and settings. The LM head is {@code lm_head.weight} even if it is tied. */
+    TorchArguments network(TorchArguments arguments) {
+        return arguments.dictionary(namedWeights).dictionary(tensors().extras()).dictionary(scriptSettings);
     }
 
     PtNDArray frequencies() {
@@ -84,7 +90,7 @@ final class NetworkPolicy extends TorchPolicy {
 
     @Override
     TorchArguments model(TorchArguments arguments) {
-        return arguments.dictionary(namedWeights).dictionary(scriptSettings).tensor(frequencies);
+        return network(arguments).tensor(frequencies);
     }
 
     @Override
@@ -106,17 +112,19 @@ final class NetworkPolicy extends TorchPolicy {
     Backward backward(FlatVector gradient, PtNDManager owner) {
         Adapter adapter = adapter();
         ParameterLayout layout = adapter == null ? layout() : adapter.layout().withoutPrefix();
-        NDList trained =
-                TorchScript.dictionary("trained", named(adapter == null ? weights() : adapter.values(), layout, owner));
+        // Only an adapter's values are read, but DJL cannot pass an empty dictionary.
+        FlatVector values = adapter == null ? gradient : adapter.values();
+        NDList trained = TorchScript.dictionary("trained", renamed(values.named(layout, owner)));
         return new Backward(
-                "backward_pass", trained.addAll(TorchScript.dictionary("gradients", named(gradient, layout, owner))));
+                "backward_pass",
+                trained.addAll(TorchScript.dictionary("gradients", renamed(gradient.named(layout, owner)))));
     }
 
-    /** Returns views of a flat vector by their names in the script. */
-    private Map<String, PtNDArray> named(FlatVector flat, ParameterLayout layout, PtNDManager owner) {
+    /** Returns parameters by their names in the script. */
+    private Map<String, PtNDArray> renamed(Map<String, PtNDArray> stored) {
         String head = shape.lmHead().orElse("");
         Map<String, PtNDArray> named = new LinkedHashMap<>();
-        flat.named(layout, owner).forEach((name, view) -> {
+        stored.forEach((name, view) -> {
             named.put(shape.network().nameInScript(name), view);
             if (name.equals(head)) {
                 // A second view, because a tensor can carry only one name to the script.

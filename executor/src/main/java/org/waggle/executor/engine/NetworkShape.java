@@ -143,7 +143,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public Policy open(ComputeSettings settings, WeightSource source) {
-        return TorchPolicy.open(settings, manager -> new NetworkPolicy(this, settings, manager), source);
+        return NetworkPolicy.open(this, PolicyTensors.flat(this, settings, source));
+    }
+
+    @Override
+    public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
+        return NetworkPolicy.open(this, PolicyTensors.frozen(this, settings, source, forLora));
     }
 
     private List<Weight> decoderWeights() {

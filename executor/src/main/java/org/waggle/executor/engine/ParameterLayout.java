@@ -75,11 +75,13 @@ public final class ParameterLayout {
     }
 
     private final List<Parameter> parameters;
+    private final List<List<Parameter>> groups;
     private final List<long[]> cuts;
     private final long size;
 
     private ParameterLayout(Builder builder) {
         this.parameters = List.copyOf(builder.parameters);
+        this.groups = List.copyOf(builder.groups);
         this.cuts = List.copyOf(builder.cuts);
         this.size = builder.size;
     }
@@ -87,6 +89,17 @@ public final class ParameterLayout {
     /** The parameters in the order of their offsets, without gaps. */
     public List<Parameter> parameters() {
         return parameters;
+    }
+
+    /** Returns the parameters, grouped by the tensor that the scripts use them as. */
+    List<List<Parameter>> groups() {
+        return groups;
+    }
+
+    /** Returns the index of the value head's first group; the number of groups if there is none. */
+    int valueHeadGroup() {
+        return (int)
+                groups.stream().takeWhile(group -> !group.get(0).isValueHead()).count();
     }
 
     /** Number of values of the flat vector. */
@@ -127,6 +140,7 @@ public final class ParameterLayout {
     public static final class Builder {
         private final List<Parameter> parameters = new ArrayList<>();
         private final List<long[]> cuts = new ArrayList<>();
+        private final List<List<Parameter>> groups = new ArrayList<>();
         private long size;
 
         /** Appends a parameter of any rank. */
@@ -146,6 +160,7 @@ public final class ParameterLayout {
                 rows += parameter.rows();
                 columns = parameter.columns();
             }
+            groups.add(List.copyOf(parameters.subList(parameters.size() - parts.length, parameters.size())));
             cuts.add(new long[] {offset, rows, columns});
             return this;
         }

@@ -1,6 +1,5 @@
 package org.waggle.executor.engine;
 
-import java.nio.FloatBuffer;
 import java.util.Optional;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
@@ -20,14 +19,8 @@ public interface Policy extends AutoCloseable {
     ParameterLayout layout();
 
     /**
-     * Returns the range [from, to) of a float32 policy's weights, with any adapter merged. The buffer is valid until
-     * the policy is closed.
-     */
-    FloatBuffer slice(long from, long to);
-
-    /**
-     * Opens a copy of this policy with a LoRA adapter, which is trained instead of the weights. The two share no
-     * memory.
+     * Opens this policy's base with a LoRA adapter, which is trained instead of the weights. Either policy can be
+     * closed first.
      *
      * @param source provides each of the adapter's {@link AdapterLayout#size()} values once, in float32
      */

@@ -1,9 +1,11 @@
 package org.waggle.executor.engine;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
@@ -43,6 +45,29 @@ public record ScriptArguments(ModelShape shape, ComputeSettings settings) {
                         layout.places(shape.layout()),
                         "wholes",
                         layout.wholes());
+    }
+
+    /**
+     * Describes what {@link FrozenLoader} and {@link Adapter#factors} make the argument {@code extras} from.
+     *
+     * @param quantized tells which of the base's matrices are in NF4
+     */
+    public Map<String, Object> extras(Lora lora, Predicate<Parameter> quantized) {
+        ParameterLayout base = shape.layout();
+        AdapterLayout adapter = AdapterLayout.of(shape, lora);
+        List<Map<String, Object>> groups = new ArrayList<>();
+        for (List<Parameter> group : base.groups()) {
+            Object key = shape instanceof NetworkShape general
+                    ? general.network().nameInScript(group.get(0).name())
+                    : groups.size();
+            List<Map<String, Object>> parts = group.stream()
+                    .filter(Parameter::isLinear)
+                    .map(part -> Map.<String, Object>of(
+                            "shape", part.shape(), "transposed", part.isTransposed(), "nf4", quantized.test(part)))
+                    .toList();
+            groups.add(Map.of("key", key, "parts", parts));
+        }
+        return Map.of("groups", groups, "cuts", adapter.cuts(), "joins", adapter.joins(base));
     }
 
     /** Returns the packed tokens of a batch. */

@@ -22,14 +22,24 @@ import org.waggle.common.failure.RunException;
 final class ScriptLinker {
     private static final Set<String> LIBRARIES = Set.of("torch", "typing");
 
-    /** PyTorch's names and libtorch's, which has numbers for types. */
+    /** PyTorch's names and libtorch's, which has numbers for types. The only script object is that of fbgemm.py. */
     private static final Map<String, String> SPELLINGS = Map.of(
-            "F.", "torch.",
-            "torch.ops.", "ops.",
-            "torch.autograd.grad", "torch.grad",
-            "torch.dtype", "int",
-            "torch.float32", "6",
-            "torch.bfloat16", "15");
+            "F.",
+            "torch.",
+            "torch.ops.",
+            "ops.",
+            "torch.autograd.grad",
+            "torch.grad",
+            "torch.ScriptObject",
+            "__torch__.torch.classes.quantized.LinearPackedParamsBase",
+            "torch.dtype",
+            "int",
+            "torch.float32",
+            "6",
+            "torch.float16",
+            "5",
+            "torch.bfloat16",
+            "15");
 
     private static final Pattern DOCSTRING = Pattern.compile("\"\"\".*?\"\"\"", Pattern.DOTALL);
     private static final Pattern IMPORT = Pattern.compile("(?m)^(?:import .*|from (\\w+) import (\\([^)]*\\)|.*))$");

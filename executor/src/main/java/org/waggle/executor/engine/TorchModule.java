@@ -3,13 +3,13 @@ package org.waggle.executor.engine;
 import ai.djl.ndarray.NDList;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import java.nio.FloatBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
 /**
@@ -43,6 +43,20 @@ public final class TorchModule implements NativeModel {
                                 values.stream().mapToDouble(Double::doubleValue).toArray())));
         this.model = TorchScript.dictionary("weights", weights.named(layout, manager))
                 .addAll(TorchScript.dictionary("settings", numbers));
+        addExtras(Map.of("dtype", computeType()));
+    }
+
+    private PtNDArray computeType() {
+        return new FlatVector(manager, 1, settings.precision(), 0).tensor();
+    }
+
+    /** See operands.py. */
+    private void addExtras(Map<String, PtNDArray> extras) {
+        model.addAll(TorchScript.dictionary("extras", extras));
+    }
+
+    private void roundAsWithLora() {
+        addExtras(Map.of("lora", Tensors.doubles(manager, 1)));
     }
 
     /**
@@ -54,15 +68,34 @@ public final class TorchModule implements NativeModel {
         return initialized(definition, settings, module -> module.weights.load(source));
     }
 
+    /** As {@link #open}, for an adapter's base. Its output has the same bits as with a new adapter. */
+    public static TorchModule openBase(ModuleDefinition definition, ComputeSettings settings, WeightSource source) {
+        return initialized(definition, settings, module -> {
+            module.weights.load(source);
+            module.roundAsWithLora();
+        });
+    }
+
     /** Opens a copy with a LoRA adapter; see {@link Policy#adapted}. */
     public TorchModule adapted(ModelShape shape, Lora lora, WeightSource source) {
         return initialized(definition, settings, module -> {
             Adapter added = new Adapter(shape, lora, settings, module.manager);
             added.values().load(source);
             module.weights.copyOf(weights);
-            added.addTo(module.weights);
-            module.adapter = added;
+            module.add(added);
         });
+    }
+
+    /** Merging is faster, but bfloat16, and TF32 on a GPU, would round a small update out of the merged weights. */
+    private void add(Adapter added) {
+        adapter = added;
+        if (settings.precision() == Precision.FLOAT32 && settings.gpu().isEmpty()) {
+            added.addTo(weights);
+        } else {
+            roundAsWithLora();
+            addExtras(added.factors(
+                    layout, group -> layout.groups().get(group).get(0).module(), computeType()));
+        }
     }
 
     private static TorchModule initialized(
@@ -76,11 +109,6 @@ public final class TorchModule implements NativeModel {
             manager.close();
             throw e;
         }
-    }
-
-    /** See {@link Policy#slice}. */
-    public FloatBuffer slice(long from, long to) {
-        return weights.slice(from, to);
     }
 
     /** Returns the output, [rows][values], on the threads for sampling and without gradients. */

@@ -7,22 +7,17 @@ import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.nio.FloatBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.AdapterRecipe.Lora;
 
-/** What the tuned and the general path share: weights in one flat vector, an adapter, and calls into a script. */
+/** What the tuned and the general path share: their tensors, and calls into a script. */
 abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
-    private final ParameterLayout layout;
-    private final PtNDManager manager;
-    private final FlatVector weights;
-    private final DecodingWeights decodingWeights = new DecodingWeights(this);
-    private @Nullable Adapter adapter;
+    private final PolicyTensors tensors;
+    private final DecodingModel decodingModel = new DecodingModel(this);
 
     /**
      * How a backward pass is called.
@@ -32,11 +27,9 @@ abstract class TorchPolicy implements Policy {
      */
     record Backward(String method, NDList trained) {}
 
-    TorchPolicy(ParameterLayout layout, ComputeSettings settings, PtNDManager manager) {
-        this.layout = layout;
-        this.settings = settings;
-        this.manager = manager;
-        this.weights = new FlatVector(manager, settings.threads(), settings.precision(), layout.size());
+    TorchPolicy(PolicyTensors tensors) {
+        this.tensors = tensors;
+        this.settings = tensors.settings();
     }
 
     /** Narrows a policy for benchmarks of the engine's internals. */
@@ -47,21 +40,14 @@ abstract class TorchPolicy implements Policy {
         throw RunException.input("Cannot benchmark the model: it is not a decoder");
     }
 
-    /** Creates a policy and loads its weights; see {@link ModelShape#open}. */
-    static <P extends TorchPolicy> P open(
-            ComputeSettings settings, Function<PtNDManager, P> create, WeightSource source) {
-        return initialized(settings, create, policy -> policy.weights.load(source));
-    }
-
-    /** Creates a policy with this one's weights and an adapter; see {@link Policy#adapted}. */
-    <P extends TorchPolicy> P adapted(Function<PtNDManager, P> create, Lora lora, WeightSource source) {
-        return initialized(settings, create, policy -> {
-            Adapter added = new Adapter(shape(), lora, settings, policy.manager);
-            added.values().load(source);
-            policy.weights.copyOf(weights);
-            added.addTo(policy.weights);
-            policy.adapter = added;
-        });
+    /** Creates a policy that owns the tensors, which are closed if that fails. */
+    static <P extends TorchPolicy> P open(PolicyTensors tensors, Function<PolicyTensors, P> create) {
+        try {
+            return create.apply(tensors);
+        } catch (RuntimeException e) {
+            tensors.close();
+            throw e;
+        }
     }
 
     /** Returns the script that scores and trains this policy. */
@@ -73,7 +59,7 @@ abstract class TorchPolicy implements Policy {
     /** Validates a batch, and returns the script's arguments for it. */
     abstract NDList tokens(TokenBatch batch, PtNDManager scope);
 
-    /** Returns the weights, named for {@link TorchScript#withGradients}. */
+    /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
     abstract NDList parameters();
 
     /** Returns the model's other arguments, named in the same way. */
@@ -90,16 +76,12 @@ abstract class TorchPolicy implements Policy {
 
     @Override
     public ParameterLayout layout() {
-        return layout;
-    }
-
-    @Override
-    public FloatBuffer slice(long from, long to) {
-        return weights.slice(from, to);
+        return tensors.layout();
     }
 
     @Override
     public TokenScores score(TokenBatch batch, double temperature) {
+        tensors.base().requireUnchanged();
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = scores(scope, batch);
@@ -129,6 +111,7 @@ abstract class TorchPolicy implements Policy {
 
     @Override
     public <S> S session(SessionSpec<S> spec) {
+        tensors.base().requireUnchanged();
         if (spec instanceof DecodingSpec text) {
             return spec.type().cast(CachedDecoding.open(this, text.tokenizer(), text.slots(), text.maxLength()));
         }
@@ -138,6 +121,7 @@ abstract class TorchPolicy implements Policy {
 
     @Override
     public GradientAccumulator accumulator() {
+        tensors.base().requireUnchanged();
         return new TorchGradient(this);
     }
 
@@ -148,18 +132,19 @@ abstract class TorchPolicy implements Policy {
 
     @Override
     public void close() {
-        manager.close();
+        tensors.close();
     }
 
-    FlatVector weights() {
-        return weights;
+    PolicyTensors tensors() {
+        return tensors;
     }
 
-    DecodingWeights decodingWeights() {
-        return decodingWeights;
+    DecodingModel decodingModel() {
+        return decodingModel;
     }
 
     double adapterScale() {
+        Adapter adapter = adapter();
         return adapter == null ? 0 : adapter.scale();
     }
 
@@ -177,7 +162,7 @@ abstract class TorchPolicy implements Policy {
     /** Returns the adapter that is trained; null in full fine-tuning. */
     @Nullable
     Adapter adapter() {
-        return adapter;
+        return tensors.adapter();
     }
 
     /** A new owner of native memory on the policy's device. */
@@ -187,7 +172,8 @@ abstract class TorchPolicy implements Policy {
 
     /** Number of values that are trained. */
     long trained() {
-        return adapter == null ? layout.size() : adapter.layout().size();
+        Adapter adapter = adapter();
+        return adapter == null ? layout().size() : adapter.layout().size();
     }
 
     void run(String method, TorchArguments arguments) {
@@ -252,18 +238,5 @@ abstract class TorchPolicy implements Policy {
     /** Returns the tensor on the policy's device. */
     PtNDArray onDevice(PtNDArray tensor) {
         return tensor.toDevice(settings.device(), false);
-    }
-
-    private static <P extends TorchPolicy> P initialized(
-            ComputeSettings settings, Function<PtNDManager, P> create, Consumer<TorchPolicy> initialize) {
-        PtNDManager manager = TorchRuntime.instance().manager(settings.device());
-        try {
-            P policy = create.apply(manager);
-            initialize.accept(policy);
-            return policy;
-        } catch (RuntimeException e) {
-            manager.close();
-            throw e;
-        }
     }
 }

@@ -42,18 +42,19 @@ final class TorchRuntime {
     private final Set<String> absent;
     private final TorchScript script;
     private final Map<Map.Entry<TorchArchive.Api, Script>, TorchScript> architectures = new ConcurrentHashMap<>();
-    private final boolean reorders;
     private final boolean records;
     private final boolean multipliesBfloat16;
+    private final boolean packsFloat16;
     private final boolean hasAmx = hasAmx();
 
     private TorchRuntime(PtNDManager owner, Set<String> absent) {
         this.owner = owner;
         this.absent = absent;
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
-        this.reorders = !absent.contains(ONE_DNN);
         this.records = !absent.contains(RECORDING);
-        this.multipliesBfloat16 = reorders && multiplies(Precision.BFLOAT16);
+        this.multipliesBfloat16 =
+                !absent.contains(ONE_DNN) && succeeds("multiplies", FlatVector.number(Precision.BFLOAT16));
+        this.packsFloat16 = succeeds("packs_float16", 16);
     }
 
     /**
@@ -96,9 +97,9 @@ final class TorchRuntime {
         }
     }
 
-    /** Whether this libtorch has oneDNN's products with reordered weights. */
-    boolean reorders() {
-        return reorders;
+    /** Whether this libtorch and processor can multiply float32 by float16 weights. */
+    boolean packsFloat16() {
+        return packsFloat16;
     }
 
     /** Whether this libtorch has the extension that records CUDA graphs. */
@@ -132,10 +133,10 @@ final class TorchRuntime {
         }
     }
 
-    /** OneDNN refuses to reorder what the processor has no instructions for. */
-    private boolean multiplies(Precision precision) {
+    /** OneDNN and FBGEMM refuse to pack what the processor has no instructions for. */
+    private boolean succeeds(String method, int argument) {
         try (TorchArguments arguments = new TorchArguments()) {
-            script.run(1, "multiplies", arguments.integer(FlatVector.number(precision)));
+            script.run(1, method, arguments.integer(argument));
             return true;
         } catch (RunException e) {
             if (e.kind() != FailureKind.INTERNAL) {

@@ -115,8 +115,8 @@ final class TorchScript {
             }
             String message = String.valueOf(e.getMessage());
             String remedy = message.contains("CUDA out of memory")
-                    ? "lower engine.slots or engine.micro-batch-tokens, or set engine.gradient-checkpointing:"
-                            + " true; nvidia-smi shows the memory use of other processes"
+                    ? "lower engine.slots or engine.micro-batch-tokens; waggle check prints the memory plan, and"
+                            + " nvidia-smi shows the memory use of other processes"
                     : message.contains("allocate memory") || message.contains("out of memory")
                             ? "lower engine.slots or engine.micro-batch-tokens, or add off-heap memory"
                             : "";

@@ -17,46 +17,43 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     }
 
     @Override
-    public IValue weights(boolean reorder) {
+    public IValue model(IValue copies) {
         try (TorchArguments arguments = new TorchArguments()) {
-            arguments.shared(policy.parameterList()).tensor(policy.numbers()).flag(reorder);
-            return policy.decodedValue("decoding_weights", arguments);
+            policy.model(arguments).shared(copies).real(policy.shape().normEpsilon());
+            return policy.decodedValue("decoding_model", arguments);
         }
     }
 
     @Override
-    public IValue matrices(IValue weights) {
+    public IValue matrices(IValue model) {
         try (TorchArguments arguments = new TorchArguments()) {
-            return policy.decodedValue("matrices", arguments.shared(weights).tensor(policy.numbers()));
+            return policy.decodedValue("matrices", arguments.shared(model));
         }
     }
 
     @Override
-    public List<PtNDArray> prefill(IValue weights, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+    public List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
         try (TorchArguments arguments = new TorchArguments()) {
-            return policy.decoded("prefill", model(arguments.tensor(ids).tensor(lengths), weights), owner);
+            return policy.decoded(
+                    "prefill", arguments.tensor(ids).tensor(lengths).shared(model), owner);
         }
     }
 
     @Override
-    public void append(IValue weights, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments.list(cache.entries()).tensor(tokens).tensor(spans);
-            policy.decode("append", model(arguments, weights));
+            policy.decode("append", arguments.shared(model));
         }
     }
 
     @Override
     public TorchArguments stepArguments(
-            IValue weights, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
+            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
         TorchArguments arguments = new TorchArguments();
         cache.forEach(arguments::tensor);
         boolean flash = form == DecodingForm.RECORDED && policy.settings().precision() == Precision.BFLOAT16;
-        return model(arguments, weights)
-                .flag(used > 0)
-                .integer(used)
-                .tensor(runs)
-                .flag(flash);
+        return arguments.shared(model).flag(used > 0).integer(used).tensor(runs).flag(flash);
     }
 
     @Override
@@ -69,13 +66,5 @@ record TunedDecoding(DecoderPolicy policy) implements DecodingPath {
     @Override
     public PtNDArray logits(TorchArguments arguments, PtNDManager owner) {
         return policy.decoded("next_logits", arguments, owner).get(0);
-    }
-
-    private TorchArguments model(TorchArguments arguments, IValue weights) {
-        return arguments
-                .shared(weights)
-                .tensor(policy.frequencies())
-                .tensor(policy.numbers())
-                .real(policy.shape().normEpsilon());
     }
 }

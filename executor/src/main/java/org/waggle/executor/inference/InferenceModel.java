@@ -7,9 +7,11 @@ import java.util.TreeMap;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.model.Model;
+import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
@@ -31,6 +33,11 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
     /** Overrides the precision. */
     public InferenceModel in(Precision other) {
         return new InferenceModel(model, other, columns);
+    }
+
+    /** Overrides the quantization, unless that is AUTO. */
+    public InferenceModel in(Quantization other) {
+        return new InferenceModel(QuantizedModels.of(model, other), precision, columns);
     }
 
     /** Passes text prompts to the model without a chat template. */

@@ -75,10 +75,21 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 Stream.of(
                                 base.hints().stream(),
                                 tokenizer.hints().stream(),
+                                unusedWeightsHint(adapter).stream(),
                                 MultimodalNames.adapterHint(tensors(), shape).stream())
                         .flatMap(hints -> hints)
                         .toList());
-        return labels == 0 ? model : model.with(classifier(spec));
+        return QuantizedModels.of(
+                labels == 0 ? model : model.with(classifier(spec)), new SavedSettings(storage, folder).quantization());
+    }
+
+    /** PEFT ignores them too, but transformers would take them as the base. */
+    private Optional<String> unusedWeightsHint(AdapterConfig adapter) {
+        return WeightFiles.exist(storage, new Path(folder, WeightFiles.MODEL))
+                ? Optional.of(
+                        "%s holds both an adapter and full weights; the adapter is applied to %s, and those weights are not used (to use them, move the adapter's files to another folder)"
+                                .formatted(Storage.shown(folder), adapter.base()))
+                : Optional.empty();
     }
 
     private Model withSavedPooler(Model base) {

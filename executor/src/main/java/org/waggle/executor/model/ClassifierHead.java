@@ -60,10 +60,10 @@ final class ClassifierHead {
         }
         StoredTensors tensors = StoredTensors.of(
                 stored.parameters().stream().map(Parameter::name).collect(Collectors.toSet()), shape);
-        StoredWeights moved =
-                new StoredWeights(stored.hadoop(), stored.file(), tensors.renamed(pretrained(shape, tensors)));
+        StoredWeights moved = new StoredWeights(
+                stored.hadoop(), stored.file(), tensors.renamed(pretrained(shape, tensors)), stored.quantized());
         return new Model(
-                new ModelSpec(spec.name(), shape, spec.files(), spec.prompts(), spec.adapter()),
+                new ModelSpec(spec.name(), shape, spec.files(), spec.prompts(), spec.adapter(), spec.quantized()),
                 moved,
                 moved,
                 base.hints());

@@ -3,7 +3,10 @@ package org.waggle.executor.model;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.waggle.common.architecture.Weight;
+import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
@@ -13,7 +16,8 @@ import org.waggle.executor.policy.InitialWeights;
 
 /**
  * The tensors of a multimodal model besides its text model, such as a vision encoder. They are never loaded. Copying
- * them byte for byte makes each checkpoint and export a complete model.
+ * them byte for byte makes each checkpoint and export a complete model. Those that bitsandbytes packed are written in
+ * float32.
  */
 public final class FrozenTensors {
     /** No tensors. */
@@ -34,19 +38,23 @@ public final class FrozenTensors {
         }
         try (WeightFiles files = stored.open()) {
             // The widest types come first, so that every tensor is aligned.
-            List<TensorSpec> tensors = files.names().stream()
+            List<TensorSpec> tensors = PackedTensor.names(files).stream()
                     .filter(MultimodalNames::isFrozen)
-                    .map(files::storedSpec)
+                    .map(name -> PackedTensor.isPacked(files, name)
+                            ? new TensorSpec(
+                                    name,
+                                    Dtype.F32,
+                                    PackedTensor.spec(files, name).shape())
+                            : files.storedSpec(name))
                     .sorted(Comparator.comparingInt(tensor -> -tensor.dtype().bytes()))
                     .toList();
             return new FrozenTensors(tensors, writer -> copy(stored, tensors, writer));
         }
     }
 
-    /** Returns the tensors of a weight file: the parameters in float32, then these. */
-    public List<TensorSpec> after(List<Parameter> parameters) {
-        return Stream.concat(StoredWeights.tensors(parameters).stream(), tensors.stream())
-                .toList();
+    /** Returns the tensors of a weight file: those of the parameters, then these. */
+    public List<TensorSpec> after(List<TensorSpec> parameters) {
+        return Stream.concat(parameters.stream(), tensors.stream()).toList();
     }
 
     /** Writes their bytes, once those of the parameters are written. */
@@ -56,7 +64,22 @@ public final class FrozenTensors {
 
     private static void copy(StoredWeights source, List<TensorSpec> tensors, WeightFilesWriter writer) {
         try (WeightFiles files = source.open()) {
-            tensors.forEach(tensor -> files.copy(tensor.name(), writer));
+            for (TensorSpec tensor : tensors) {
+                if (PackedTensor.isPacked(files, tensor.name())) {
+                    writer.write(FloatBytes.of(dequantized(files, tensor)));
+                } else {
+                    files.copy(tensor.name(), writer);
+                }
+            }
         }
+    }
+
+    private static float[] dequantized(WeightFiles files, TensorSpec tensor) {
+        List<Integer> shape =
+                LongStream.of(tensor.shape()).mapToObj(Math::toIntExact).toList();
+        Parameter matrix = new Parameter(tensor.name(), shape, 0, Weight.Role.LINEAR);
+        float[] values = new float[Math.toIntExact(matrix.size())];
+        new Nf4Reader(files, matrix).read(0, values, 0, values.length);
+        return values;
     }
 }

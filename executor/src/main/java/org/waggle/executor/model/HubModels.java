@@ -2,6 +2,7 @@ package org.waggle.executor.model;
 
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +39,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             SavedSettings.PROMPTS_FILE,
                             SavedSettings.COLUMNS_FILE,
                             SavedSettings.PRECISION_FILE,
+                            SavedSettings.QUANTIZATION_FILE,
                             ChatTemplate.FURTHER + "*" + ChatTemplate.SUFFIX))
             .toList();
 
@@ -177,6 +179,9 @@ public record HubModels(Storage storage, HubEnvironment environment) {
     }
 
     private static RunException incomplete(HubId id, String file) {
+        if (id.repository().toLowerCase(Locale.ROOT).endsWith("gguf")) {
+            return RunException.input("Cannot read model %s: %s", id, ModelSource.unsupported("GGUF"));
+        }
         return RunException.input(
                 "Cannot read model %s: the Hugging Face Hub returned no %s (if the repository has another format, load"
                         + " it with transformers and write a folder with save_pretrained)",

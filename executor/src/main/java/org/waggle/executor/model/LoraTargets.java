@@ -28,9 +28,7 @@ public record LoraTargets(List<String> modules) {
 
     /** Returns the sorted names of all linear layers, except the router of a mixture of experts. */
     public List<String> allLinear() {
-        return names().stream()
-                .filter(name -> !(name.equals(ROUTER) && hasExperts()))
-                .toList();
+        return names().stream().filter(name -> !isRouter(name)).toList();
     }
 
     /** Returns the sorted names of the query and value projections, fused or not: PEFT's default. */
@@ -77,6 +75,11 @@ public record LoraTargets(List<String> modules) {
                     .orElse(endings.get(0)));
         }
         return List.copyOf(targets);
+    }
+
+    /** Whether a module, or the last part of its name, is the router of a mixture of experts. */
+    boolean isRouter(String module) {
+        return ("." + module).endsWith("." + ROUTER) && hasExperts();
     }
 
     private boolean hasExperts() {

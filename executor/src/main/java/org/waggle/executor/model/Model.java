@@ -51,14 +51,12 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
 
     /** Opens it in this process, with its weights. */
     public OpenPolicy open(ComputeSettings settings) {
-        Precision precision = settings.precision();
-        long size = spec.shape().layout().size();
-        OpenPolicy opened = OpenPolicy.of(spec, settings, new WeightPieces(base, size, precision));
+        OpenPolicy opened = OpenPolicy.frozen(spec, settings, new FrozenWeights(base));
         if (!(spec.adapter() instanceof Lora lora)) {
             return opened;
         }
         try (opened) {
-            WeightSource adapter = new WeightPieces(weights, spec.parameters(), spec.precision(precision));
+            WeightSource adapter = new WeightPieces(weights, spec.parameters(), Precision.FLOAT32);
             return opened.adapted(spec, lora, adapter);
         }
     }

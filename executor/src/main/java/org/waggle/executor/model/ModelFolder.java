@@ -19,12 +19,12 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.QuantizationConfig;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -139,7 +139,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
             return shape;
         }
         try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
-            long[] head = files.spec(ClassifierHead.output(shape)).shape();
+            long[] head = PackedTensor.spec(files, ClassifierHead.output(shape)).shape();
             return head.length == 2 && head[0] >= 1 && head[1] == shape.hidden()
                     ? shape.asClassifier((int) head[0])
                     : shape;
@@ -168,14 +168,17 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         if (shape.hasLmHead()) {
             tensors.duplicateOfHead().ifPresent(embeddings -> refuseAnotherHead(tensors.head(), embeddings));
         }
-        ModelSpec spec = new ModelSpec(name, shape, files(), prompts, new AdapterRecipe.None());
+        Map<String, String> files = new TreeMap<>(files());
+        // Whatever is written from this model has floating-point weights.
+        files.computeIfPresent(CONFIG, (file, json) -> QuantizationConfig.removed(json));
+        ModelSpec spec = new ModelSpec(name, shape, files, prompts, new AdapterRecipe.None());
         TokenizerCache.prompts(spec);
-        return new Model(spec, stored, stored, hints(tensors.unused(parameters)));
+        return QuantizedModels.asStored(spec, stored, hints(tensors.unused(parameters)));
     }
 
     private StoredTensors tensors(ModelShape shape) {
         try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
-            return StoredTensors.of(files.names(), shape);
+            return StoredTensors.of(PackedTensor.names(files), shape);
         }
     }
 
@@ -235,7 +238,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         Map<String, String> files = (shape.isEncoder() ? config.withEncoderHead(values) : config.withHead(values))
                 .into(opened.spec().files());
         ModelSpec spec = new ModelSpec(name, judge, files, prompts, new AdapterRecipe.None());
-        return new Model(spec, stored, stored, opened.hints());
+        return QuantizedModels.asStored(spec, stored, opened.hints());
     }
 
     /** Weights of a file in the folder, which must have these parameters. */
@@ -253,6 +256,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
         if (spec.adapter() instanceof Lora) {
             files.remove(GENERATION);
+            SavedSettings.quantizationFile(spec).ifPresent(text -> files.put(SavedSettings.QUANTIZATION_FILE, text));
         }
         if (spec.adapter() instanceof Lora && spec.shape().hasLmHead()) {
             files.remove(CONFIG);
@@ -312,16 +316,17 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
 
     private void check(Path file, List<Parameter> parameters, String config) {
         try (WeightFiles files = WeightFiles.open(storage, file)) {
-            for (TensorSpec expected : StoredWeights.tensors(parameters)) {
-                TensorSpec found = files.spec(expected.name());
-                if (!Arrays.equals(found.shape(), expected.shape())) {
+            for (Parameter expected : parameters) {
+                long[] found = PackedTensor.spec(files, expected.name()).shape();
+                if (expected.isTransposed() && PackedTensor.isPacked(files, expected.name())) {
+                    found = new long[] {found[1], found[0]};
+                }
+                if (!Arrays.equals(
+                        found,
+                        expected.shape().stream().mapToLong(Integer::longValue).toArray())) {
                     throw RunException.input(
                             "Cannot read model %s: %s has shape %s (must be %s according to its %s)",
-                            folder,
-                            expected.name(),
-                            Arrays.toString(found.shape()),
-                            Arrays.toString(expected.shape()),
-                            config);
+                            folder, expected.name(), Arrays.toString(found), expected.shape(), config);
                 }
             }
         }

@@ -6,8 +6,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.QuantizationConfig;
 import org.waggle.executor.hub.HubId;
 
 /**
@@ -20,6 +23,7 @@ import org.waggle.executor.hub.HubId;
  * @param baseRevision commit of an adapter's base, from a name that ends in {@code #base=COMMIT}; else empty
  */
 public record ModelSource(Storage storage, Path path, Optional<HubId> hub, String baseRevision) {
+    private static final int LISTED_FILES = 1000;
     private static final String BASE = "#base=";
     private static final Pattern NAME = Pattern.compile("(.*?)(?:" + BASE + "([0-9a-f]{40}))?\\z", Pattern.DOTALL);
 
@@ -59,14 +63,31 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
         return ModelFormat.installed().stream()
                 .flatMap(format -> format.objection(folder()).stream())
                 .findFirst()
-                .or(() -> Storage.reading(
-                                path,
-                                () -> storage.fileSystem(path)
-                                        .getFileStatus(path)
-                                        .isFile())
-                        ? Optional.of(
-                                "it is a single file, not a model folder (pass the folder with the configuration and the weights, as save_pretrained writes it)")
-                        : Optional.empty());
+                .or(this::unreadableForm);
+    }
+
+    /** Finds single files, and the quantized formats that {@code config.json} does not name. */
+    private Optional<String> unreadableForm() {
+        if (Storage.reading(
+                path, () -> storage.fileSystem(path).getFileStatus(path).isFile())) {
+            return Optional.of(
+                    path.getName().endsWith(".gguf")
+                            ? unsupported("GGUF")
+                            : "it is a single file, not a model folder (pass the folder with the configuration and the weights, as save_pretrained writes it)");
+        }
+        if (WeightFiles.exist(storage, new Path(path, WeightFiles.MODEL))) {
+            return folder().has("hf_quant_config.json") ? Optional.of(unsupported("ModelOpt")) : Optional.empty();
+        }
+        // A conversion may also lie beside an adapter, or in a run's folder.
+        boolean isGguf = adapter().isEmpty()
+                && !storage.exists(new RunFolder(path).recipe())
+                && storage.listSome(path, LISTED_FILES).stream()
+                        .anyMatch(file -> file.getPath().getName().endsWith(".gguf"));
+        return isGguf ? Optional.of(unsupported("GGUF")) : Optional.empty();
+    }
+
+    static String unsupported(String format) {
+        return "the %s format is not supported (%s)".formatted(format, QuantizationConfig.REMEDY);
     }
 
     private static ModelSource resolve(Storage storage, String name, Function<HubId, Optional<Path>> snapshots) {

@@ -11,6 +11,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Kept;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.ModelRecipe;
@@ -18,6 +19,7 @@ import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
@@ -160,7 +162,7 @@ public final class Models {
                             new Seed(recipe.seed()).at("model").at(name))
                     : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(
-                    RewardModels.withInput(withEos(opened, pretrained.eosToken()), pretrained),
+                    RewardModels.withInput(withEos(quantized(opened, pretrained), pretrained.eosToken()), pretrained),
                     pretrained,
                     new Seed(recipe.seed()),
                     source);
@@ -177,6 +179,19 @@ public final class Models {
                 ? Model.random(name, (RandomLlama) model, new Seed(recipe.seed()), values)
                 : Model.random(name, (RandomLlama) model, new Seed(recipe.seed()))
                         .withValues(head);
+    }
+
+    private static Model quantized(Model opened, Pretrained recipe) {
+        Model model = QuantizedModels.of(opened, recipe.quantization());
+        boolean trainsAll =
+                recipe.adapter() instanceof AdapterRecipe.None && !(model.spec().adapter() instanceof Lora);
+        if (trainsAll && model.spec().quantization() == Quantization.NF4) {
+            throw RunException.input(
+                    "Invalid models.%s.adapter: none (NF4 weights are frozen; train an adapter with --lora or adapter: lora, or set quantization to none to train all weights%s)",
+                    model.spec().name(),
+                    opened.spec().quantization() == Quantization.NF4 ? ", dequantized from " + recipe.path() : "");
+        }
+        return model;
     }
 
     private static Model withEos(Model model, String token) {

@@ -39,7 +39,8 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
             "special_tokens_map.json",
             "added_tokens.json",
             SavedSettings.COLUMNS_FILE,
-            SavedSettings.PRECISION_FILE);
+            SavedSettings.PRECISION_FILE,
+            SavedSettings.QUANTIZATION_FILE);
 
     /** A model is resolved many times in a run, but the Hub is asked once. */
     private static final Set<Path> COMPLETE = ConcurrentHashMap.newKeySet();

@@ -10,6 +10,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
@@ -28,6 +29,24 @@ public record SavedSettings(Storage storage, Path folder) {
 
     static final String COLUMNS_FILE = "waggle_columns.yaml";
     static final String PRECISION_FILE = "waggle_precision.txt";
+
+    /** Beside an adapter that was trained on a quantized base. PEFT warns of unknown keys in its own file. */
+    static final String QUANTIZATION_FILE = "waggle_quantization.txt";
+
+    private static final String NF4 = "nf4";
+
+    static Optional<String> quantizationFile(ModelSpec spec) {
+        return spec.quantization() == Quantization.NF4 ? Optional.of(NF4) : Optional.empty();
+    }
+
+    /** Returns the quantization of the base that an adapter was trained on; AUTO if none is recorded. */
+    Quantization quantization() {
+        Optional<String> name = text(QUANTIZATION_FILE).map(String::strip);
+        if (!name.orElse(NF4).equals(NF4)) {
+            throw RunException.input("Cannot read %s: unknown quantization (must be nf4)", shown(QUANTIZATION_FILE));
+        }
+        return name.isPresent() ? Quantization.NF4 : Quantization.AUTO;
+    }
 
     static Optional<String> promptsFile(ModelSpec spec) {
         return Optional.of(spec.prompts())

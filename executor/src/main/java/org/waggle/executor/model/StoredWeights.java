@@ -1,13 +1,21 @@
 package org.waggle.executor.model;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.FileRegion;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
@@ -19,12 +27,19 @@ import org.waggle.executor.policy.ModelSpec;
  * @param hadoop Hadoop's settings
  * @param file the file, as {@link WeightFiles#open} finds it
  * @param parameters what it holds, in the order of their flat vector
+ * @param quantized stored names of the linear layers that are used in NF4, whether or not the file has them so
  */
-public record StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters)
+public record StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters, Set<String> quantized)
         implements InitialWeights {
-    /** Copies the list. */
+    /** Copies the collections. */
     public StoredWeights {
         parameters = List.copyOf(parameters);
+        quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
+    }
+
+    /** Weights that are used as floating-point numbers. */
+    public StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters) {
+        this(hadoop, file, parameters, Set.of());
     }
 
     /** Name of the file with what is trained of a model. */
@@ -34,12 +49,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
 
     /** The tensors of parameters as float32, in their order, so that shards can be written in turn. */
     public static List<TensorSpec> tensors(List<Parameter> parameters) {
-        return parameters.stream()
-                .map(parameter -> new TensorSpec(
-                        parameter.name(),
-                        Dtype.F32,
-                        parameter.shape().stream().mapToLong(Integer::longValue).toArray()))
-                .toList();
+        return TensorDtypes.all(Dtype.F32).tensors(parameters);
     }
 
     /** What is trained of a model, in its folder: its own file, and that of its critic. */
@@ -76,6 +86,41 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return values;
     }
 
+    @Override
+    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+        return parameters.stream()
+                .filter(stored -> stored.offset() == parameter.offset() && isQuantized(stored))
+                .findFirst()
+                .map(stored -> {
+                    try (WeightFiles files = open()) {
+                        return new Nf4Reader(files, stored).matrix();
+                    }
+                });
+    }
+
+    @Override
+    public Object identity() {
+        try (WeightFiles files = open()) {
+            return List.of(files.versions(), quantized);
+        }
+    }
+
+    @Override
+    public Map<Long, FileRegion> regions() {
+        Map<Long, FileRegion> regions = new HashMap<>();
+        try (WeightFiles files = open()) {
+            parameters.stream()
+                    .filter(parameter -> !isQuantized(parameter) && !PackedTensor.isPacked(files, parameter.name()))
+                    .forEach(parameter -> files.region(parameter.name())
+                            .ifPresent(region -> regions.put(parameter.offset(), region)));
+        }
+        return regions;
+    }
+
+    private boolean isQuantized(Parameter stored) {
+        return stored.isLinear() && quantized.contains(stored.name());
+    }
+
     WeightFiles open() {
         return WeightFiles.open(hadoop.open(), HubModels.localized(new Path(file)));
     }
@@ -91,7 +136,11 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
                 long end = Math.min(from + length, parameter.offset() + parameter.size());
                 if (begin < end) {
                     long first = begin - parameter.offset();
-                    files.read(parameter.name(), first, values, (int) (begin - from), (int) (end - from));
+                    if (isQuantized(parameter) || PackedTensor.isPacked(files, parameter.name())) {
+                        new Nf4Reader(files, parameter).read(first, values, (int) (begin - from), (int) (end - from));
+                    } else {
+                        files.read(parameter.name(), first, values, (int) (begin - from), (int) (end - from));
+                    }
                 }
             }
         }

@@ -5,6 +5,7 @@ import com.sun.jna.NativeLibrary;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -15,16 +16,20 @@ import java.util.Map;
 public final class CudaDriver {
     private static final String LIBRARY = "libcuda.so.1";
     private static final int NAME_BYTES = 256;
+    private static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
 
     /** What CUDA and libtorch read when they start; what the user has set stays. */
     private static final Map<String, String> SETTINGS = Map.of(
             // nvidia-smi, which tells Spark of GPUs, numbers them so; CUDA itself begins with the fastest.
-            "CUDA_DEVICE_ORDER", "PCI_BUS_ID",
+            "CUDA_DEVICE_ORDER",
+            "PCI_BUS_ID",
             // Else the same products of matrices may have other last bits when streams work side by side.
-            "CUBLAS_WORKSPACE_CONFIG", ":4096:8",
+            "CUBLAS_WORKSPACE_CONFIG",
+            ":4096:8",
             // Products of float32 by the tensor cores, with factors of 11 bits: the outer layers take as long as all
             // others otherwise.
-            "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE", "1");
+            TF32,
+            "1");
 
     private static final Found FOUND = found();
 
@@ -57,11 +62,21 @@ public final class CudaDriver {
         return FOUND.gpus();
     }
 
+    /** Returns the variables to set, unless the environment has them. */
+    static Map<String, String> defaults(Map<String, String> environment) {
+        Map<String, String> defaults = new HashMap<>(SETTINGS);
+        if ("0".equals(environment.get(TF32))) {
+            // PyTorch's variable leaves cuDNN's convolutions in TF32. NVIDIA's own covers them.
+            defaults.put("NVIDIA_TF32_OVERRIDE", "0");
+        }
+        return defaults;
+    }
+
     private static Found found() {
         try {
             NativeLibrary driver = NativeLibrary.getInstance(LIBRARY);
             Function setenv = NativeLibrary.getProcess().getFunction("setenv");
-            SETTINGS.forEach((name, value) -> setenv.invokeInt(new Object[] {name, value, 0}));
+            defaults(System.getenv()).forEach((name, value) -> setenv.invokeInt(new Object[] {name, value, 0}));
             int[] count = new int[1];
             boolean works = call(driver, "cuInit", 0) && call(driver, "cuDeviceGetCount", count);
             List<Gpu> gpus = new ArrayList<>();

@@ -1,6 +1,11 @@
 package org.waggle.executor.policy;
 
 import java.io.Serializable;
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.weights.FileRegion;
+import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /** Where the weights of a model come from when a run begins; read shard by shard, on the executors. */
 @FunctionalInterface
@@ -12,4 +17,19 @@ public interface InitialWeights extends Serializable {
      * @param length number of values
      */
     float[] read(long from, int length);
+
+    /** Returns a parameter in NF4 if {@link ModelSpec#isQuantized}; {@link #read} then gives its dequantized values. */
+    default Optional<Nf4Matrix> quantized(Parameter parameter) {
+        return Optional.empty();
+    }
+
+    /** Returns a value that is equal only for the same weights. */
+    default Object identity() {
+        return this;
+    }
+
+    /** Returns the parameters that can be memory-mapped, by their offsets in the flat vector. */
+    default Map<Long, FileRegion> regions() {
+        return Map.of();
+    }
 }

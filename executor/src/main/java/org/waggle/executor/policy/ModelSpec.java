@@ -5,13 +5,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ClassifierConfig;
@@ -26,13 +29,36 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  * @param files the small files of its folder (configuration, tokenizer, …) by name; carried over to every checkpoint
  * @param prompts how it is given the task's prompts
  * @param adapter what of it is trained
+ * @param quantized names of the linear layers' weights that are held in NF4
  */
 public record ModelSpec(
-        String name, ModelShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter)
+        String name,
+        ModelShape shape,
+        Map<String, String> files,
+        PromptRecipe prompts,
+        AdapterRecipe adapter,
+        Set<String> quantized)
         implements Serializable {
-    /** Copies the files. */
+    /** Copies the collections. */
     public ModelSpec {
         files = Collections.unmodifiableMap(new TreeMap<>(files));
+        quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
+    }
+
+    /** An unquantized model. */
+    public ModelSpec(
+            String name, ModelShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
+        this(name, shape, files, prompts, adapter, Set.of());
+    }
+
+    /** Returns NF4 if any layer is quantized, else NONE. */
+    public Quantization quantization() {
+        return quantized.isEmpty() ? Quantization.NONE : Quantization.NF4;
+    }
+
+    /** Whether a parameter of {@code shape().layout()} is held in NF4. Only a linear layer's weight can be. */
+    public boolean isQuantized(Parameter parameter) {
+        return parameter.isLinear() && quantized.contains(parameter.name());
     }
 
     /** Returns its shape, unless it generates text. */
@@ -74,10 +100,7 @@ public record ModelSpec(
         return shape.hasLmHead() && parameter.isValueHead();
     }
 
-    /**
-     * Type that what is trained travels in: an adapter's values are float32 whatever its base computes in, as their
-     * product is rounded only once, in the sum with the base.
-     */
+    /** Type that what is trained travels in: an adapter's values are float32 whatever its base computes in. */
     public Precision precision(Precision ofBase) {
         return adapter instanceof Lora ? Precision.FLOAT32 : ofBase;
     }
@@ -108,22 +131,22 @@ public record ModelSpec(
 
     /** The same model by another name. */
     public ModelSpec named(String other) {
-        return new ModelSpec(other, shape, files, prompts, adapter);
+        return new ModelSpec(other, shape, files, prompts, adapter, quantized);
     }
 
     /** The same model, which says values too. */
     public ModelSpec withValues(ValueHead head) {
-        return new ModelSpec(name, head.addedTo(shape), files, prompts, adapter);
+        return new ModelSpec(name, head.addedTo(shape), files, prompts, adapter, quantized);
     }
 
     /** The same model, given prompts in another way. */
     public ModelSpec with(PromptRecipe other) {
         ModelShape formatted = shape instanceof MediaShape media ? media.with(other) : shape;
-        return new ModelSpec(name, formatted, files, other, adapter);
+        return new ModelSpec(name, formatted, files, other, adapter, quantized);
     }
 
     /** The same model with something else of it trained, and the files that go with that. */
     public ModelSpec with(AdapterRecipe other, Map<String, String> otherFiles) {
-        return new ModelSpec(name, shape, otherFiles, prompts, other);
+        return new ModelSpec(name, shape, otherFiles, prompts, other, quantized);
     }
 }

@@ -4,6 +4,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecodingSpec;
+import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.WeightSource;
@@ -23,6 +24,13 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) impleme
         return new OpenPolicy(spec, spec.shape().open(settings, weights), TokenizerCache.prompts(spec));
     }
 
+    /** Opens a model for inference, or the base of one with an adapter. Equal sources share their memory. */
+    public static OpenPolicy frozen(ModelSpec spec, ComputeSettings settings, FrozenSource weights) {
+        Prompts prompts = TokenizerCache.prompts(spec);
+        return new OpenPolicy(
+                spec, spec.shape().openFrozen(settings, weights, spec.adapter() instanceof Lora), prompts);
+    }
+
     /** Text ↔ ids. */
     public Tokenizer tokenizer() {
         return prompts.tokenizer();
@@ -33,7 +41,7 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) impleme
         return policy.session(new DecodingSpec(tokenizer(), slots, maxLength));
     }
 
-    /** Opens this model, which is the base of the given one, with the adapter of that; the two share nothing. */
+    /** Opens this model, which is the base of the given one, with the adapter of that. */
     public OpenPolicy adapted(ModelSpec other, Lora lora, WeightSource weights) {
         return new OpenPolicy(other, policy.adapted(lora, weights), prompts);
     }

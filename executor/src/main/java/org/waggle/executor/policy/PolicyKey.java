@@ -9,8 +9,7 @@ import java.io.Serializable;
  * @param model what was gathered: a policy, a reference, a base
  * @param node whose it is
  * @param version rises whenever the weights change
- * @param inTurn whether the nodes' weights of this model are open one after the other, not side by side: each is a
- *     whole copy that is quickly made of what all of them share
+ * @param inTurn whether the nodes' weights of this model are open one after the other, not side by side
  */
 public record PolicyKey(String run, String model, int node, long version, boolean inTurn) implements Serializable {
     /** A driver runs one run after the other, so that the next one ends what executors hold of the last. */

@@ -1,9 +1,11 @@
 package org.waggle.executor.selftest;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.DecodingSession;
@@ -12,14 +14,22 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * Two completions of each of two prompts, sampled with a KV cache.
+ * Two completions of each of two prompts, in two turns with a KV cache. The second turn samples with filters.
  *
  * @param tokens [slots][steps]
  * @param logp their log-probabilities, [slots][steps]
  */
 record Decoded(int[][] tokens, float[][] logp) {
     /** Enough to capture a CUDA graph and replay it. */
-    private static final int STEPS = 6;
+    private static final int TURN = 6;
+
+    private static final int STEPS = 2 * TURN;
+    private static final SamplingSettings PLAIN = new SamplingSettings(1, 0, 1, 0, STEPS);
+
+    /** Runs the filters' kernels, but excludes too little for rounding at their thresholds to matter. */
+    private static final SamplingSettings FILTERED = new SamplingSettings(1, 0, 0.9999, 1e-6, STEPS);
+
+    private static final int[] APPENDED = TinyModel.tokens(8, 3);
 
     private static final List<int[]> PROMPTS = List.of(TinyModel.tokens(0, 5), TinyModel.tokens(1, 14));
     private static final int[] PROMPT_OF_SLOT = {0, 1, 0, 1};
@@ -28,12 +38,14 @@ record Decoded(int[][] tokens, float[][] logp) {
     static Decoded by(OpenPolicy policy) {
         Decoded decoded = new Decoded(new int[SLOTS][STEPS], new float[SLOTS][STEPS]);
         int[] slots = IntStream.range(0, SLOTS).toArray();
-        try (DecodingSession session = policy.decoding(SLOTS, PROMPTS.get(1).length + STEPS);
+        try (DecodingSession session = policy.decoding(SLOTS, PROMPTS.get(1).length + APPENDED.length + STEPS);
                 DecodingSession.Prefix prefix = session.prefill(PROMPTS)) {
             session.seat(prefix, PROMPT_OF_SLOT, slots);
             for (int step = 0; step < STEPS; step++) {
-                DecodingSession.Draw draw =
-                        session.step(slots, uniforms(step), new SamplingSettings(1, 0, 1, 0, STEPS));
+                if (step == TURN) {
+                    session.append(slots, Collections.nCopies(SLOTS, APPENDED).toArray(int[][]::new));
+                }
+                DecodingSession.Draw draw = session.step(slots, uniforms(step), step < TURN ? PLAIN : FILTERED);
                 for (int slot : slots) {
                     decoded.tokens[slot][step] = draw.tokens()[slot];
                     decoded.logp[slot][step] = draw.logpPolicy()[slot];
@@ -78,7 +90,13 @@ record Decoded(int[][] tokens, float[][] logp) {
     }
 
     private int[] context(int slot, int step) {
-        return IntStream.concat(Arrays.stream(PROMPTS.get(PROMPT_OF_SLOT[slot])), Arrays.stream(tokens[slot], 0, step))
+        int first = Math.min(step, TURN);
+        return Stream.of(
+                        PROMPTS.get(PROMPT_OF_SLOT[slot]),
+                        Arrays.copyOf(tokens[slot], first),
+                        step < TURN ? new int[0] : APPENDED,
+                        Arrays.copyOfRange(tokens[slot], first, step))
+                .flatMapToInt(Arrays::stream)
                 .toArray();
     }
 

@@ -2,10 +2,12 @@ package org.waggle.executor.selftest;
 
 import java.io.Serializable;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.natives.CudaErrors;
 
@@ -22,15 +24,22 @@ public record SelfTest(String summary, String remedy) implements Serializable {
      * @param gpu index of the GPU; empty tests the CPU's own KV cache, bfloat16 and native optimizer
      */
     public static SelfTest on(OptionalInt gpu, Precision precision) {
-        return of(precision, model -> TinyStep.on(gpu, precision, model));
+        return of(precision, model -> TinyStep.on(gpu, precision, model), () -> TinyConvolution.on(gpu, precision));
     }
 
-    static SelfTest of(Precision precision, Function<TinyModel, TinyStep> device) {
+    static SelfTest of(
+            Precision precision, Function<TinyModel, TinyStep> device, Supplier<TinyConvolution> convolution) {
+        Map<String, Supplier<Map<Stage, Double>>> tests = new LinkedHashMap<>();
+        TinyModel.all()
+                .forEach(model ->
+                        tests.put(model.name(), () -> device.apply(model).errors()));
+        tests.put(TinyConvolution.NAME, () -> convolution.get().errors());
         Map<Stage, Double> largest = new EnumMap<>(Stage.class);
-        for (TinyModel model : TinyModel.all()) {
+        for (Map.Entry<String, Supplier<Map<Stage, Double>>> test : tests.entrySet()) {
+            String model = test.getKey();
             Map<Stage, Double> errors;
             try {
-                errors = device.apply(model).errors();
+                errors = test.getValue().get();
             } catch (RuntimeException | LinkageError e) {
                 return crashed(model, precision, CudaErrors.reason(e));
             }
@@ -56,22 +65,22 @@ public record SelfTest(String summary, String remedy) implements Serializable {
         return remedy.isEmpty();
     }
 
-    private static SelfTest wrong(TinyModel model, Precision precision, Stage stage, double error) {
+    private static SelfTest wrong(String model, Precision precision, Stage stage, double error) {
         String summary = String.format(
                 Locale.ROOT,
                 "wrong result in the %s of a tiny %s: error %.2g against the CPU reference, tolerance %s",
                 stage.label(),
-                model.name(),
+                model,
                 error,
                 stage.tolerance(precision));
         return new SelfTest(summary, generalRemedy(precision));
     }
 
-    private static SelfTest crashed(TinyModel model, Precision precision, String reason) {
+    private static SelfTest crashed(String model, Precision precision, String reason) {
         String remedy = reason.contains("out of memory") || reason.contains("ALLOC_FAILED")
                 ? "free the device's memory; nvidia-smi lists the processes on a GPU"
                 : CudaErrors.remedy(reason).orElse(generalRemedy(precision));
-        return new SelfTest("cannot run a tiny %s: %s".formatted(model.name(), reason), remedy);
+        return new SelfTest("cannot run a tiny %s: %s".formatted(model, reason), remedy);
     }
 
     private static String generalRemedy(Precision precision) {

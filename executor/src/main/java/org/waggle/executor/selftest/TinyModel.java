@@ -1,20 +1,20 @@
 package org.waggle.executor.selftest;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.waggle.common.data.BFloat16;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.model.FrozenWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
@@ -25,22 +25,52 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param name identifies it in messages
  * @param spec its shape and adapter
  * @param activations whether the device under test uses gradient checkpointing
+ * @param offload what it keeps in host memory during training
  */
-record TinyModel(String name, ModelSpec spec, Activations activations) {
+record TinyModel(String name, ModelSpec spec, Activations activations, Offload offload) {
     static final int VOCABULARY = 64;
 
     private static final String GPT2 = """
             {"model_type": "gpt2", "vocab_size": 64, "n_embd": 64, "n_layer": 5, "n_head": 2, "n_inner": 128,
              "n_positions": 64}""";
 
-    /** Covers the tuned and the general path. Each model has five layers, as the outer four train in float32. */
+    private static final String QWEN35 = """
+            {"model_type": "qwen3_5_text", "vocab_size": 64, "hidden_size": 32, "intermediate_size": 64,
+             "num_hidden_layers": 2, "full_attention_interval": 2, "num_attention_heads": 2, "num_key_value_heads": 1,
+             "head_dim": 16, "linear_num_key_heads": 2, "linear_key_head_dim": 16, "linear_num_value_heads": 4,
+             "linear_value_head_dim": 8}""";
+
+    /** Covers the tuned and the general path. Llama has five layers, as the outer four train in float32. */
     static List<TinyModel> all() {
         ModelSpec llama = specOf(new DecoderShape(VOCABULARY, 64, 128, 5, 4, 2, 32, 64, 10_000, 1e-5, false));
-        Lora lora = new Lora(8, 2, List.of("q_proj", "v_proj", "down_proj"));
+        ModelSpec gpt2 = specOf(ModelConfig.read(GPT2, "the self-test"));
+        ModelSpec qwen = specOf(ModelConfig.read(QWEN35, "the self-test"));
+        ModelSpec adapted = withLora(llama, "q_proj", "v_proj", "down_proj");
         return List.of(
-                new TinyModel("Llama", llama, Activations.KEPT),
-                new TinyModel("Llama with LoRA", llama.with(lora, llama.files()), Activations.RECOMPUTED),
-                new TinyModel("GPT-2", specOf(ModelConfig.read(GPT2, "the self-test")), Activations.RECOMPUTED));
+                new TinyModel("Llama", llama, Activations.KEPT, Offload.NONE),
+                new TinyModel("Llama with LoRA", adapted, Activations.RECOMPUTED, Offload.NONE),
+                new TinyModel("GPT-2", gpt2, Activations.RECOMPUTED, Offload.NONE),
+                new TinyModel("Qwen3.5", qwen, Activations.RECOMPUTED, Offload.NONE),
+                new TinyModel("Llama with an offloaded NF4 base", inNf4(adapted), Activations.RECOMPUTED, Offload.BASE),
+                new TinyModel(
+                        "GPT-2 with an offloaded NF4 base",
+                        inNf4(withLora(gpt2, "c_attn", "c_fc")),
+                        Activations.RECOMPUTED,
+                        Offload.BASE));
+    }
+
+    private static ModelSpec withLora(ModelSpec spec, String... targets) {
+        return spec.with(new Lora(8, 2, List.of(targets)), spec.files());
+    }
+
+    /** Layer 1 stays unquantized, so that both kinds of matrix are uploaded. */
+    private static ModelSpec inNf4(ModelSpec spec) {
+        Set<String> names = spec.shape().layout().parameters().stream()
+                .filter(Parameter::isLinear)
+                .map(Parameter::name)
+                .filter(name -> !name.contains(".1."))
+                .collect(Collectors.toSet());
+        return new ModelSpec(spec.name(), spec.shape(), spec.files(), spec.prompts(), spec.adapter(), names);
     }
 
     private static ModelSpec specOf(ModelShape shape) {
@@ -55,43 +85,37 @@ record TinyModel(String name, ModelSpec spec, Activations activations) {
                 .toArray();
     }
 
-    /** Loads the weights. The caller closes the result. */
+    /** Loads the weights as a run does. The caller closes the result. */
     OpenPolicy open(ComputeSettings settings) {
-        WeightSource weights = source(spec.shape().layout().parameters(), settings.precision());
-        OpenPolicy base = OpenPolicy.of(specOf(spec.shape()), settings, weights);
+        return spec.adapter() instanceof Lora
+                ? adapted(OpenPolicy.frozen(spec, settings, new FrozenWeights(base())))
+                : openPlain(settings);
+    }
+
+    /** As {@link #open}, from values that Java has dequantized. */
+    OpenPolicy openPlain(ComputeSettings settings) {
+        return adapted(OpenPolicy.of(specOf(spec.shape()), settings, base().source(settings.precision())));
+    }
+
+    private OpenPolicy adapted(OpenPolicy base) {
         if (!(spec.adapter() instanceof Lora lora)) {
             return base;
         }
         try (base) {
-            return base.adapted(spec, lora, source(spec.trained(), Precision.FLOAT32));
+            return base.adapted(spec, lora, trained().source(Precision.FLOAT32));
         }
     }
 
     /** Returns the initial values of the trained parameters. */
     float[] trainedWeights() {
-        return weights(spec.trained());
+        return trained().read(0, (int) spec.parameters());
     }
 
-    private static WeightSource source(List<Parameter> parameters, Precision precision) {
-        float[] all = weights(parameters);
-        return new WeightPieces(
-                (from, length) -> Arrays.copyOfRange(all, (int) from, (int) from + length), all.length, precision);
+    private TinyWeights base() {
+        return new TinyWeights(spec.shape().layout().parameters(), spec.quantized());
     }
 
-    /** Large enough that every layer affects the logits, and exact in bfloat16 so that precisions share a model. */
-    private static float[] weights(List<Parameter> parameters) {
-        float[] values =
-                new float[(int) parameters.stream().mapToLong(Parameter::size).sum()];
-        for (Parameter parameter : parameters) {
-            Seed seed = new Seed(0).at(parameter.name());
-            boolean isNorm = !parameter.isMatrix() && parameter.name().endsWith("weight");
-            for (int i = 0; i < parameter.size(); i++) {
-                values[(int) parameter.offset() + i] =
-                        (float) ((isNorm ? 1 : 0) + 0.3 * (seed.at(i).uniform() - 0.5));
-            }
-        }
-        short[] rounded = BFloat16.round(values, 0, values.length);
-        IntStream.range(0, values.length).forEach(i -> values[i] = BFloat16.widen(rounded[i]));
-        return values;
+    private TinyWeights trained() {
+        return new TinyWeights(spec.trained(), Set.of());
     }
 }

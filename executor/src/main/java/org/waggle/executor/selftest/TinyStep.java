@@ -14,9 +14,20 @@ record TinyStep(TinyModel model, Decoded decoded, Backpropagated backpropagated,
 
     static TinyStep on(OptionalInt gpu, Precision precision, TinyModel model) {
         ComputeSettings settings = new ComputeSettings(gpu, 1, 1, HEAD_CHUNK_TOKENS, model.activations(), precision);
-        try (OpenPolicy policy = model.open(settings);
+        ComputeSettings offloading = new ComputeSettings(
+                gpu,
+                1,
+                1,
+                HEAD_CHUNK_TOKENS,
+                model.activations(),
+                precision,
+                settings.decodingWeights(),
+                model.offload());
+        // An offloaded base never decodes.
+        try (OpenPolicy resident = model.open(settings);
+                OpenPolicy policy = model.open(offloading);
                 GradientAccumulator sum = policy.policy().accumulator()) {
-            Decoded decoded = Decoded.by(policy);
+            Decoded decoded = Decoded.by(resident);
             Backpropagated backpropagated = Backpropagated.by(model, sum);
             Updated updated =
                     Updated.on(gpu, model, sum.onDevice(0, model.spec().parameters()));
@@ -26,7 +37,7 @@ record TinyStep(TinyModel model, Decoded decoded, Backpropagated backpropagated,
 
     /** Returns the errors against float32 on the CPU, in the order of the stages. */
     Map<Stage, Double> errors() {
-        try (OpenPolicy reference = model.open(ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS))) {
+        try (OpenPolicy reference = model.openPlain(ComputeSettings.cpu(1, HEAD_CHUNK_TOKENS))) {
             Map<Stage, Double> errors = new EnumMap<>(decoded.errors(reference.policy()));
             errors.putAll(backpropagated.errors(model, reference.policy()));
             errors.put(Stage.UPDATE, updated.error(model, backpropagated.gradient()));

@@ -2,19 +2,21 @@ package org.waggle.executor.vllm;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Precision;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RolloutsRecipe;
-import org.waggle.common.storage.Storage;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -28,17 +30,17 @@ public final class Fleet implements AutoCloseable {
     private final List<FleetMember> members;
     private final ExecutorService pool;
     private List<Replica> replicas = List.of();
+    private Optional<QuantizationProbe> quantization = Optional.empty();
+    private OptionalLong loadedRevision = OptionalLong.empty();
 
-    /**
-     * Contacts no server yet.
-     *
-     * @throws RunException as {@link Publications#folderOf} does
-     */
-    public Fleet(RolloutsRecipe.Vllm settings, EngineRecipe engine, ModelSpec spec, Storage storage, RunFolder run) {
+    /** Contacts no server yet. */
+    public Fleet(RolloutsRecipe.Vllm settings, EngineRecipe engine, ModelSpec spec, Publications publications) {
         this.spec = spec;
-        this.publications = new Publications(settings, storage, run);
+        this.publications = publications;
         this.concurrency = Math.max(1, settings.concurrency() / engine.rolloutLanes());
-        ProbeCheck check = ProbeCheck.of(settings.probeTolerance(), engine.precision(), spec.adapter());
+        // vLLM multiplies NF4 weights in bfloat16, and quantizes their scales too.
+        Precision precision = spec.quantization() == Quantization.NONE ? engine.precision() : Precision.BFLOAT16;
+        ProbeCheck check = ProbeCheck.of(settings.probeTolerance(), precision, spec.adapter());
         this.members = settings.urls().stream()
                 .map(url -> new FleetMember(new VllmServer(url, settings), publications.prefix(), check))
                 .toList();
@@ -67,12 +69,18 @@ public final class Fleet implements AutoCloseable {
         return publications;
     }
 
+    /** Makes every later load also verify that the server's base is quantized. */
+    public void require(QuantizationProbe probe) {
+        quantization = Optional.of(probe);
+    }
+
     /**
      * Loads and verifies a version on the servers, and unloads the run's other adapters. No sampling may be in flight.
      *
      * @throws RunException marked by {@link NoServerException} if no server passes
      */
     public void load(Publication publication) {
+        loadedRevision = OptionalLong.empty();
         List<FleetMember> due = members.stream().filter(FleetMember::takeTurn).toList();
         replicas = loadOn(due, publication);
         if (replicas.isEmpty()) {
@@ -90,10 +98,24 @@ public final class Fleet implements AutoCloseable {
                         LOG.warn("{}; continuing with {} of {} servers", failure, replicas.size(), members.size()));
     }
 
+    /**
+     * As {@link #load}, between steps, for the trainer's current weights. Does nothing if the last load was of these.
+     *
+     * @param revision changes whenever the weights do
+     * @param write publishes them
+     */
+    public void loadCurrent(long revision, Supplier<Publication> write) {
+        if (!loadedRevision.equals(OptionalLong.of(revision))) {
+            publications.deleteUnused();
+            load(write.get());
+            loadedRevision = OptionalLong.of(revision);
+        }
+    }
+
     private List<Replica> loadOn(List<FleetMember> some, Publication publication) {
         String path = publications.folder(publication.name()).toUri().getPath();
         List<Future<Optional<Replica>>> loads = some.stream()
-                .map(member -> pool.submit(() -> member.load(publication, path, spec)))
+                .map(member -> pool.submit(() -> member.load(publication, path, spec, quantization)))
                 .toList();
         return loads.stream().flatMap(load -> Background.await(load).stream()).toList();
     }

@@ -36,10 +36,14 @@ final class FleetMember {
     }
 
     /** Replaces this run's earlier versions, those of a killed driver included; returns nothing on {@link #failure}. */
-    Optional<Replica> load(Publication publication, String folder, ModelSpec spec) {
+    Optional<Replica> load(
+            Publication publication, String folder, ModelSpec spec, Optional<QuantizationProbe> quantization) {
         try {
-            Replica replica =
-                    new Replica(server, install(publication.name(), folder, spec), publication, check).verified(spec);
+            VllmServer.Listing listing = server.list();
+            Replica installed =
+                    new Replica(server, install(listing, publication.name(), folder, spec), publication, check);
+            quantization.ifPresent(probe -> installed.requireQuantized(probe, listing.base()));
+            Replica replica = installed.verified(spec);
             check = replica.check();
             failure = "";
             pause = 0;
@@ -53,8 +57,7 @@ final class FleetMember {
         }
     }
 
-    private String install(String name, String folder, ModelSpec spec) {
-        VllmServer.Listing listing = server.list();
+    private String install(VllmServer.Listing listing, String name, String folder, ModelSpec spec) {
         listing.adapters().stream()
                 .filter(adapter -> adapter.startsWith(prefix) && !adapter.equals(name))
                 .forEach(server::unloadAdapter);

@@ -31,7 +31,7 @@ record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implem
     /** Returns the check for a new server; a configured tolerance of 0 selects the automatic one. */
     static ProbeCheck of(double configured, Precision precision, AdapterRecipe adapter) {
         double automatic = precision == Precision.FLOAT32 ? FLOAT32_TOLERANCE : BFLOAT16_TOLERANCE;
-        // The trainer rounds merged weights, and a server does not. A new adapter is zero, so it hides that error.
+        // A server rounds an adapter's products differently. A new adapter is zero, so it hides that error.
         boolean roundsLater = precision != Precision.FLOAT32 && adapter instanceof AdapterRecipe.Lora;
         return new ProbeCheck(configured > 0 ? configured : automatic, configured == 0 && !roundsLater, List.of());
     }

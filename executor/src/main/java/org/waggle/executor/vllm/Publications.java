@@ -24,11 +24,16 @@ public final class Publications {
     private final Set<String> names = new HashSet<>();
     private final NavigableMap<Integer, Publication> byStep = new TreeMap<>();
 
-    Publications(RolloutsRecipe.Vllm settings, Storage storage, RunFolder run) {
+    /**
+     * Writes nothing yet.
+     *
+     * @param owner whose earlier files and adapters these replace: the same for all drivers that train a run
+     * @throws RunException as {@link #folderOf} does
+     */
+    public Publications(RolloutsRecipe.Vllm settings, Storage storage, RunFolder run, String owner) {
         this.storage = storage;
         this.folder = folderOf(settings, storage, run);
-        this.prefix = "waggle-%08x-"
-                .formatted((int) new Seed(0).at(run.root().toString()).bits());
+        this.prefix = "waggle-%08x-".formatted((int) new Seed(0).at(owner).bits());
         this.staleness = settings.staleness();
     }
 
@@ -67,6 +72,11 @@ public final class Publications {
     public void put(int step, Publication publication) {
         byStep.put(step, publication);
         byStep.headMap(step - staleness).clear();
+        deleteUnused();
+    }
+
+    /** Deletes the versions that no step samples from. */
+    void deleteUnused() {
         delete(name -> name.startsWith(prefix)
                 && byStep.values().stream().map(Publication::name).noneMatch(name::equals));
     }

@@ -3,6 +3,7 @@ package org.waggle.executor.vllm;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -14,6 +15,7 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.sampler.GeneratorLoop;
 import org.waggle.executor.sampler.StopRule;
@@ -25,42 +27,70 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param model the name under which the server offers it
  */
 record Replica(VllmServer server, String model, Publication publication, ProbeCheck check) implements Serializable {
+    /** vLLM rejects more. The others still apply, because each response is cut at the first match of any. */
+    private static final int MAX_STOP_STRINGS = 4;
+
+    private static final String QUANTIZE =
+            "install vllm-bnb-plugin on the server, and serve the recipe's model with --quantization bitsandbytes";
+
     /**
      * Compares the server's log-probabilities with the trainer's, and returns this replica with the result recorded.
      */
     Replica verified(ModelSpec spec) {
         Probe probe = publication.probe();
-        // With top-k 1 the sampled token has probability 1, unless the server reports raw log-probabilities.
-        Map<String, Object> request = request(probe.tokens(), new SamplingSettings(1, 1, 1, 0, 1), new Seed(0));
-        request.put("prompt_logprobs", 0);
-        JsonNode choice = server.complete(request);
-        float[] served = logp(
-                probe.logp().length,
-                i -> choice.path("prompt_logprobs")
-                        .path(i + 1)
-                        .path(String.valueOf(probe.tokens()[i + 1]))
-                        .path("logprob"));
+        JsonNode choice = score(probe, 0);
+        float[] served = promptLogp(probe, choice);
         check.mismatch(probe, served).ifPresent(why -> {
             throw server.failure(
                     "it does not serve policy version %d: %s (%s)".formatted(publication.version(), why, advice(spec)));
         });
-        if (publication.needsProcessedLogprobs() && !isUniform(sampledLogp(choice, 1)[0])) {
+        // A forced token has probability 1 after processing. The model itself may be certain of one token, but not of
+        // two.
+        if (publication.needsProcessedLogprobs() && !(isCertain(choice) && isCertain(score(probe, 1)))) {
             throw server.failure(
                     "its log-probabilities ignore the temperature and filters (start it with --logprobs-mode processed_logprobs)");
         }
         return new Replica(server, model, publication, check.after(probe, served));
     }
 
-    /** Top-k keeps tied tokens, which are common in bfloat16, so the probability is 1/n for a small n. */
-    private static boolean isUniform(float logp) {
-        return IntStream.rangeClosed(1, 16).anyMatch(ties -> Math.abs(logp + Math.log(ties)) < 1e-5);
+    /** Fails if the server's base model is not quantized as the trainer's is. */
+    void requireQuantized(QuantizationProbe probe, String base) {
+        JsonNode choice = new Replica(server, base, publication, check).score(probe.quantized(), 0);
+        if (probe.isOriginal(promptLogp(probe.quantized(), choice))) {
+            throw server.failure(
+                    "it serves the unquantized model, but the trainer's base is in NF4 (%s)".formatted(QUANTIZE));
+        }
+    }
+
+    /** Requests the log-probabilities of the probe's tokens, and of one forced token after them. */
+    private JsonNode score(Probe probe, int forced) {
+        Map<String, Object> request = request(probe.tokens(), new SamplingSettings(1, 0, 1, 0, 1), new Seed(0));
+        request.put("prompt_logprobs", 0);
+        request.put("allowed_token_ids", List.of(forced));
+        return server.complete(request);
+    }
+
+    private float[] promptLogp(Probe probe, JsonNode choice) {
+        return logp(
+                probe.logp().length,
+                i -> choice.path("prompt_logprobs")
+                        .path(i + 1)
+                        .path(String.valueOf(probe.tokens()[i + 1]))
+                        .path("logprob"));
+    }
+
+    private boolean isCertain(JsonNode choice) {
+        return Math.abs(sampledLogp(choice, 1)[0]) < 1e-5;
     }
 
     private static String advice(ModelSpec spec) {
         String cause = spec.shape().tiedEmbeddings()
                 ? "with tied embeddings vLLM can keep its old LM head after a reload: train a LoRA adapter instead"
                 : "it must serve the recipe's model, to this run only";
-        return (spec.adapter() instanceof Lora ? "it must serve the adapter's unmodified base model" : cause)
+        String base = spec.quantization() == Quantization.NONE
+                ? "it must serve the adapter's unmodified base model, without quantization"
+                : "it must serve the same NF4 base: " + QUANTIZE;
+        return (spec.adapter() instanceof Lora ? base : cause)
                 + "; if it only computes in a lower precision, raise rollouts.probe-tolerance";
     }
 
@@ -98,7 +128,7 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
                                 : "finish_reason " + OneLine.of(reason)));
     }
 
-    /** Sets every parameter for which the server would take a default from the model's generation_config.json. */
+    /** Sets every parameter for which the server would take a default from its options or generation_config.json. */
     private Map<String, Object> request(int[] context, SamplingSettings settings, Seed seed) {
         Map<String, Object> request = new TreeMap<>();
         request.put("model", model);
@@ -108,9 +138,13 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
         request.put("top_p", settings.topP());
         request.put("min_p", settings.minP());
         request.put("repetition_penalty", 1);
+        request.put("presence_penalty", 0);
+        request.put("frequency_penalty", 0);
+        request.put("watermarking", false);
+        request.put("skip_special_tokens", true);
         request.put("min_tokens", settings.minTokens());
         request.put("max_tokens", settings.maxTokens());
-        request.put("stop", settings.stop());
+        request.put("stop", settings.stop().stream().limit(MAX_STOP_STRINGS).toList());
         request.put("ignore_eos", true);
         request.put("seed", seed.bits() >>> 1);
         request.put("logprobs", 0);

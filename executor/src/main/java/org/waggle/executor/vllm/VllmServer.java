@@ -72,13 +72,22 @@ record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializa
         }
     }
 
+    /** The KV cache takes nearly all free GPU memory, and lends it to a reload only during a pause that cleared it. */
     void reloadWeights(String folder) {
-        Service service = service("/collective_rpc");
-        requireLoaded(
-                service,
-                post(service, Map.of("method", "reload_weights", "kwargs", Map.of("weights_path", folder))),
-                "VLLM_SERVER_DEV_MODE=1",
-                folder);
+        control("/pause?mode=abort&clear_cache=true", Map.of(), folder);
+        try {
+            control(
+                    "/collective_rpc",
+                    Map.of("method", "reload_weights", "kwargs", Map.of("weights_path", folder)),
+                    folder);
+        } finally {
+            control("/resume", Map.of(), folder);
+        }
+    }
+
+    private void control(String path, Map<String, Object> body, String folder) {
+        Service service = service(path);
+        requireLoaded(service, post(service, body), "VLLM_SERVER_DEV_MODE=1", folder);
     }
 
     /** Returns the only choice of a completions request. */

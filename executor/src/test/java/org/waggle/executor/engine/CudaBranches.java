@@ -21,7 +21,7 @@ final class CudaBranches extends TorchPolicy {
 
     /** Shares the weights of a policy, and closes it in the end. */
     CudaBranches(Policy policy) {
-        super(policy.layout(), of(policy).settings(), of(policy).scope());
+        super(of(policy).tensors());
         this.policy = of(policy);
     }
 
@@ -51,19 +51,8 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    public void close() {
-        super.close();
-        policy.close();
-    }
-
-    @Override
     public ModelShape shape() {
         return policy.shape();
-    }
-
-    @Override
-    long trained() {
-        return policy.trained();
     }
 
     @Override

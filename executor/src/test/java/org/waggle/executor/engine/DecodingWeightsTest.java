@@ -14,7 +14,7 @@ class DecodingWeightsTest {
     @Test
     void sessionsShareOneCopyUntilTheLastOneCloses() {
         try (DecoderPolicy policy = Policies.random(SHAPE, 0.3)) {
-            DecodingWeights weights = policy.decodingWeights();
+            DecodingModel weights = policy.decodingModel();
             Object first = weights.acquire();
             assertThat(weights.acquire()).isSameAs(first);
             weights.release();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,7 +100,7 @@ class NetworkDecodingTest {
     @MethodSource("shapes")
     void theMemoryEstimateIsTheSizeOfTheCache(ModelShape shape) {
         try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
-                IValue weights = policy.decoding().weights(false);
+                IValue weights = policy.decodingModel().withoutCopies();
                 ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)), false);
                 SlotCache cache = new SlotCache(policy, policy.decoding().form(), 8, 71)) {
             prompts.seat(cache, new int[] {0}, new int[] {0});
@@ -129,11 +128,12 @@ class NetworkDecodingTest {
         ModelShape shape = family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 8")
                 .getPayload();
         try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
-                IValue weights = policy.decoding().weights(false);
-                IValue matrices = policy.decoding().matrices(weights);
-                PtNDManager scope = policy.scope()) {
+                IValue weights = policy.decodingModel().withoutCopies();
+                IValue matrices = policy.decoding().matrices(weights)) {
+            List<IValue> each = List.of(matrices.toIValueArray());
+            each.forEach(IValue::close);
             // Two layers of four attention matrices, a router and two experts; then the LM head.
-            assertThat(matrices.toTensorArray(scope)).hasSize(2 * (4 + 1 + 2 * 3) + 1);
+            assertThat(each).hasSize(2 * (4 + 1 + 2 * 3) + 1);
         }
     }
 

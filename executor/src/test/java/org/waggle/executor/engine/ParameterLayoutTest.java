@@ -3,12 +3,14 @@ package org.waggle.executor.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ai.djl.Device;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
+import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 
 /** The flat vector of parameters. */
@@ -87,9 +89,11 @@ class ParameterLayoutTest {
                         piece.put(bytes, from * Float.BYTES, piece.capacity()).flip());
             }
         };
-        try (DecoderPolicy policy = DecoderPolicy.open(UNTIED, Policies.ONE_THREAD, pieces)) {
-            assertThat(Policies.floats(policy.slice(0, values.length))).isEqualTo(values);
-            assertThat(Policies.floats(policy.slice(7, 9))).containsExactly(values[7], values[8]);
+        try (var manager = TorchRuntime.instance().manager(Device.cpu())) {
+            FlatVector flat = new FlatVector(manager, 1, Precision.FLOAT32, values.length);
+            flat.load(pieces);
+            assertThat(Policies.floats(flat.slice(0, values.length))).isEqualTo(values);
+            assertThat(Policies.floats(flat.slice(7, 9))).containsExactly(values[7], values[8]);
         }
     }
 

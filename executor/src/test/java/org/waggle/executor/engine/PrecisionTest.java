@@ -86,7 +86,7 @@ class PrecisionTest {
     }
 
     @Test
-    void anAdapterIsAddedInFloat32AndTheSumRoundedOnce() {
+    void anAdapterBesideTheBaseEqualsMergedWeights() {
         Lora lora = new Lora(1, 2, List.of("v_proj", "down_proj"));
         AdapterLayout layout = AdapterLayout.of(PLAIN, lora);
         float[] base = Policies.randomValues(PLAIN, 0.2);
@@ -95,13 +95,13 @@ class PrecisionTest {
             adapter[i] = 0.3f * (float) Math.sin(i);
         }
         TokenBatch batch = TokenBatch.of(List.of(IDS), new int[] {1});
-        try (DecoderPolicy half = open(PLAIN, base, HALF);
-                DecoderPolicy adapted = half.adapted(lora, Policies.source(adapter));
-                DecoderPolicy expected = open(PLAIN, merged(base, adapter, layout.cuts()), HALF)) {
+        try (DecoderPolicy frozen = DecoderPolicy.open(PLAIN, Policies.ONE_THREAD, Policies.source(base));
+                DecoderPolicy adapted = frozen.adapted(lora, Policies.source(adapter));
+                DecoderPolicy expected = DecoderPolicy.open(
+                        PLAIN, Policies.ONE_THREAD, Policies.source(merged(base, adapter, layout.cuts())))) {
             assertThat(adapted.score(batch, 1).logp())
-                    .containsExactly(expected.score(batch, 1).logp());
-            assertThat(adapted.score(batch, 1).logp())
-                    .isNotEqualTo(half.score(batch, 1).logp());
+                    .containsExactly(expected.score(batch, 1).logp(), within(2e-5f))
+                    .isNotEqualTo(frozen.score(batch, 1).logp());
         }
     }
 
@@ -114,7 +114,7 @@ class PrecisionTest {
                 int w = (int) cuts[i] + at;
                 float a = adapter[(int) cuts[i + 3] + at % columns];
                 float b = adapter[(int) cuts[i + 6] + at / columns];
-                merged[w] = BFloat16.widen(BFloat16.round(base[w])) + b * a * 2;
+                merged[w] = base[w] + b * a * 2;
             }
         }
         return merged;

@@ -180,6 +180,13 @@ class AdapterFolderTest {
     }
 
     @Test
+    void fullWeightsBesideAnAdapterAreReportedAsUnused() throws IOException {
+        giveItsBasesTokenizer();
+        Files.writeString(adapter.resolve("model.safetensors"), "");
+        assertThat(open().hints()).singleElement().asString().contains("holds both an adapter and full weights");
+    }
+
+    @Test
     void aTemplateThatOnlyTheBaseHasIsKept() throws IOException {
         giveItsBasesTokenizer();
         Path config = adapter.resolve(Tokenizer.CONFIG_FILE);

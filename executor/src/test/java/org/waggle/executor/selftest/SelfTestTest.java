@@ -3,6 +3,7 @@ package org.waggle.executor.selftest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ai.djl.engine.EngineException;
+import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,17 @@ class SelfTestTest {
     }
 
     @Test
+    void aWrongConvolutionFails() {
+        TinyConvolution wrong = convolution();
+        Arrays.fill(wrong.gradient(), 0, wrong.gradient().length / 2, 0);
+
+        SelfTest test =
+                SelfTest.of(Precision.BFLOAT16, model -> TinyStep.on(CPU, Precision.BFLOAT16, model), () -> wrong);
+
+        assertThat(test.summary()).startsWith("wrong result in the backward pass of a tiny convolutional network");
+    }
+
+    @Test
     void aFailureNamesItsModel() {
         SelfTest test = planted(step ->
                 step.backpropagated().scores().logp()[0] += step.model().name().equals("GPT-2") ? 2 : 0);
@@ -95,10 +107,13 @@ class SelfTestTest {
         "an illegal memory access was encountered, do not train on this device"
     })
     void aCudaErrorIsOneLineWithARemedy(String error, String remedy) {
-        SelfTest test = SelfTest.of(Precision.FLOAT32, model -> {
-            throw new EngineException("Traceback of TorchScript:\n  x.zero_()\nRuntimeError: CUDA error: " + error
-                    + "\nFor debugging consider passing CUDA_LAUNCH_BLOCKING=1\n");
-        });
+        SelfTest test = SelfTest.of(
+                Precision.FLOAT32,
+                model -> {
+                    throw new EngineException("Traceback of TorchScript:\n  x.zero_()\nRuntimeError: CUDA error: "
+                            + error + "\nFor debugging consider passing CUDA_LAUNCH_BLOCKING=1\n");
+                },
+                SelfTestTest::convolution);
 
         assertThat(test.summary()).isEqualTo("cannot run a tiny Llama: CUDA error: " + error);
         assertThat(test.remedy()).contains(remedy);
@@ -123,10 +138,17 @@ class SelfTestTest {
     }
 
     private static SelfTest planted(Consumer<TinyStep> error) {
-        return SelfTest.of(Precision.BFLOAT16, model -> {
-            TinyStep step = TinyStep.on(CPU, Precision.BFLOAT16, model);
-            error.accept(step);
-            return step;
-        });
+        return SelfTest.of(
+                Precision.BFLOAT16,
+                model -> {
+                    TinyStep step = TinyStep.on(CPU, Precision.BFLOAT16, model);
+                    error.accept(step);
+                    return step;
+                },
+                SelfTestTest::convolution);
+    }
+
+    private static TinyConvolution convolution() {
+        return TinyConvolution.on(CPU, Precision.BFLOAT16);
     }
 }

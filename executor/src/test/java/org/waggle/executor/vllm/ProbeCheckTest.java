@@ -16,9 +16,8 @@ class ProbeCheckTest {
         return ProbeCheck.of(0, precision, adapter).after(new Probe(new int[] {1, 2}, INITIAL), INITIAL);
     }
 
-    /** SmolLM2 in vLLM differs by 0.012 after one update. */
     @Test
-    void anAdapterInBfloat16MayDifferByTheRoundingOfItsMergedWeights() {
+    void anAdapterInBfloat16MayDifferByTheRoundingOfItsProducts() {
         ProbeCheck check = afterAnExactFirstProbe(Precision.BFLOAT16, LORA);
 
         assertThat(check.mismatch(UPDATED, new float[] {-1.912f})).isEmpty();

@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FileUtil;
@@ -15,6 +18,8 @@ import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.model.ModelExport;
 
 /**
  * The files of a loaded model, kept in the driver's temporary folder for as long as the model is reachable.
@@ -28,6 +33,7 @@ final class ModelBackup {
     private static final Cleaner CLEANER = Cleaner.create();
 
     private final File folder;
+    private final List<String> names = new ArrayList<>();
     private final Cleaner.Cleanable deletion;
 
     private ModelBackup(File folder) {
@@ -43,10 +49,8 @@ final class ModelBackup {
             FileSystem files = storage.fileSystem(model);
             backup = Optional.of(
                     new ModelBackup(Files.createTempDirectory("waggle-model-").toFile()));
-            for (FileStatus file : files.listStatus(model)) {
-                if (file.isFile()) {
-                    backup.get().add(files, file.getPath());
-                }
+            for (String name : names(files, model)) {
+                backup.get().add(files, new Path(model, name), name);
             }
             return backup;
         } catch (IOException e) {
@@ -59,8 +63,27 @@ final class ModelBackup {
         }
     }
 
-    private void add(FileSystem files, Path file) throws IOException {
-        File kept = new File(folder, file.getName());
+    /** Subfolders hold a pipeline's networks and further chat templates. Spark writes the params' metadata itself. */
+    private static List<String> names(FileSystem files, Path model) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (FileStatus entry : files.listStatus(model)) {
+            String name = entry.getPath().getName();
+            if (entry.isFile()) {
+                names.add(name);
+            } else if (!name.equals("metadata")) {
+                Stream.of(files.listStatus(entry.getPath()))
+                        .filter(FileStatus::isFile)
+                        .forEach(file -> names.add(name + "/" + file.getPath().getName()));
+            }
+        }
+        return names;
+    }
+
+    private void add(FileSystem files, Path file, String name) throws IOException {
+        File kept = new File(folder, name);
+        names.add(name);
+        Files.createDirectories(kept.getParentFile().toPath());
+        kept.getParentFile().deleteOnExit();
         kept.deleteOnExit();
         if (!"file".equals(file.toUri().getScheme())
                 || !link(kept, new File(file.toUri().getPath()))) {
@@ -79,11 +102,22 @@ final class ModelBackup {
         }
     }
 
+    /** Returns the folder as a Hadoop path. It lives as long as this backup. */
+    String path() {
+        return new Path(folder.toURI()).toString();
+    }
+
+    ModelExport.Contents contents() {
+        return names.contains(WeightFiles.ADAPTER) ? ModelExport.Contents.ADAPTER_ONLY : ModelExport.Contents.MERGED;
+    }
+
     /** Returns a new folder with the files that, unlike this backup, outlives the JVM. */
     File keep() throws IOException {
         File kept = Files.createTempDirectory("waggle-rescued-").toFile();
-        for (File file : FileUtil.listFiles(folder)) {
-            File target = new File(kept, file.getName());
+        for (String name : names) {
+            File file = new File(folder, name);
+            File target = new File(kept, name);
+            Files.createDirectories(target.getParentFile().toPath());
             if (!link(target, file)) {
                 Files.copy(file.toPath(), target.toPath());
             }
@@ -95,9 +129,9 @@ final class ModelBackup {
     void copyTo(Storage storage, Path target) throws IOException {
         try {
             storage.makeFolder(target);
-            for (File file : FileUtil.listFiles(folder)) {
-                try (OutputStream bytes = storage.create(new Path(target, file.getName()))) {
-                    Files.copy(file.toPath(), bytes);
+            for (String name : names) {
+                try (OutputStream bytes = storage.create(new Path(target, name))) {
+                    Files.copy(new File(folder, name).toPath(), bytes);
                 }
             }
         } finally {

@@ -290,6 +290,12 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return this;
     }
 
+    /** Sets {@link #quantization}. */
+    public PolicyModel setQuantization(String value) {
+        set(quantization(), value);
+        return this;
+    }
+
     @Override
     public Dataset<Row> transform(Dataset<?> table) {
         return transformWith(TableModel.open(table.sparkSession(), getOrDefault(source)), table);
@@ -297,7 +303,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
 
     /** Transforms with the source already opened, so that executors keep its weights from one call to the next. */
     public Dataset<Row> transformWith(TableModel opened, Dataset<?> table) {
-        TableModel model = opened.in(getOrDefault(precision()));
+        TableModel model = opened.in(getOrDefault(precision())).quantized(getOrDefault(quantization()));
         String input = input(table.schema());
         String output = output(table.schema());
         Draws draws = draws();
@@ -344,7 +350,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
 
     /**
      * Saves the params and the weights. With the option {@code layout=huggingface}, the path itself is the model
-     * folder.
+     * folder. The options {@code dtype} and {@code adapterOnly} are those of {@code waggle export}.
      */
     @Override
     public MLWriter write() {

@@ -2,19 +2,30 @@ package org.waggle.ml;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.util.MLWriter;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.table.Hints;
+import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
+import org.waggle.executor.model.ExportDtype;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.model.StoredWeights;
 
 /** Saves a {@link PolicyModel} with its weights, also over the path that they are read from. */
 final class PolicyModelWriter extends MLWriter {
     /** The model's folder within a saved stage. */
     static final String FOLDER = "model";
+
+    private static final String DTYPE = "dtype";
 
     private final PolicyModel model;
     private final MLWriter params;
@@ -30,7 +41,7 @@ final class PolicyModelWriter extends MLWriter {
         Path target = storage.qualified(path);
         Path source = storage.qualified(model.getOrDefault(model.source()));
         if (shouldOverwrite() && storage.exists(target)) {
-            replace(storage, target);
+            overwrite(storage, target);
         } else if (isFlat() && storage.exists(new RunFolder(target).recipe())) {
             throw RunException.input(
                     "Cannot save to %s: it holds a run, whose checkpoints, metrics and rollouts overwriting would delete"
@@ -47,6 +58,36 @@ final class PolicyModelWriter extends MLWriter {
         if (source.equals(target) || !storage.exists(source)) {
             model.readFrom(storage, target);
         }
+    }
+
+    /** An adapter is useless without its base, and would be applied twice on its own merge. */
+    private void overwrite(Storage storage, Path target) throws IOException {
+        boolean replacesBase = holdsBase(target);
+        if (replacesBase && contents() == ModelExport.Contents.ADAPTER_ONLY) {
+            throw RunException.input(
+                    "Cannot save only the adapter to %s: overwriting would delete its base model (choose another folder)",
+                    Storage.shown(target));
+        }
+        replace(storage, target);
+        if (replacesBase) {
+            Hints.print(
+                    "%s was the adapter's base model, and now holds their merge; loading %s again would apply the adapter twice"
+                            .formatted(Storage.shown(target), model.getOrDefault(model.source())));
+            model.readFrom(storage, target);
+        }
+    }
+
+    private boolean holdsBase(Path folder) {
+        // A full model's backup is copied without being opened.
+        if (model.backup()
+                .filter(backup -> backup.contents() == ModelExport.Contents.MERGED)
+                .isPresent()) {
+            return false;
+        }
+        Model saved = open().model().model();
+        return saved.spec().adapter() instanceof Lora
+                && saved.base() instanceof StoredWeights base
+                && RunTables.isInside(sparkSession(), base.file(), folder.toString());
     }
 
     /** The source is gone, as when Spark overwrites a pipeline, so a failure must not cost the backup too. */
@@ -87,18 +128,56 @@ final class PolicyModelWriter extends MLWriter {
     public void saveImpl(String path) {
         Storage storage = storage();
         Path folder = isFlat() ? storage.qualified(path) : new Path(storage.qualified(path), FOLDER);
-        Optional<ModelBackup> backup = model.backup();
+        ModelExport export = new ModelExport(
+                storage, folder, option(DTYPE).map(ExportDtype::parse).orElse(ExportDtype.FLOAT32), contents());
+        Optional<ModelBackup> unchanged =
+                model.backup().filter(backup -> option(DTYPE).isEmpty() && backup.contents() == export.contents());
         try {
-            if (backup.isPresent()) {
-                backup.get().copyTo(storage, folder);
+            if (unchanged.isPresent()) {
+                unchanged.get().copyTo(storage, folder);
             } else {
-                TableModel.open(sparkSession(), model.getOrDefault(model.source()))
-                        .save(folder);
+                onChosenBase(open()).save(export);
             }
             params.session(sparkSession()).saveImpl(path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A full model is saved as it is, since the param that is saved with it quantizes it again. */
+    private TableModel onChosenBase(TableModel opened) {
+        if (!(opened.model().spec().adapter() instanceof Lora)) {
+            return opened;
+        }
+        String quantization = model.getOrDefault(model.quantization());
+        if (contents() == ModelExport.Contents.MERGED && Quantization.parse(quantization) == Quantization.NF4) {
+            throw RunException.input(
+                    "Cannot merge the adapter while the param quantization is nf4: loading would quantize the merged weights and round the adapter away (save only the adapter, or set the param to auto)");
+        }
+        return opened.quantized(quantization);
+    }
+
+    private TableModel open() {
+        return TableModel.open(
+                sparkSession(),
+                model.backup().map(ModelBackup::path).orElseGet(() -> model.getOrDefault(model.source())));
+    }
+
+    private ModelExport.Contents contents() {
+        String value = option("adapterOnly").orElse("false");
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "true" -> ModelExport.Contents.ADAPTER_ONLY;
+            case "false" -> ModelExport.Contents.MERGED;
+            default -> throw RunException.input("Invalid adapterOnly: %s (must be true or false)", value);
+        };
+    }
+
+    /** Spark stores the keys in lower case. */
+    private Optional<String> option(String name) {
+        return Optional.of(name.toLowerCase(Locale.ROOT))
+                .map(key -> optionMap().get(key))
+                .filter(value -> value.isDefined())
+                .map(value -> value.get());
     }
 
     private boolean isFlat() {

@@ -27,6 +27,7 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     private final Param<String> seedCol;
     private final IntParam n;
     private final Param<String> precision;
+    private final Param<String> quantization;
 
     SamplingParams(String uid) {
         Versions.requireSupported();
@@ -42,9 +43,11 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         seedCol = text("seedCol", "column whose value is part of a row's seed; empty for none");
         n = new IntParam(this, "n", "completions of each row, each in a row of its own");
         precision = text("precision", "float32 or bfloat16; empty for that of training, else float32");
+        quantization = text("quantization", "nf4, none, or auto for that of training or of the folder");
         setDefault(seedCol, "");
         setDefault(n, 1);
         setDefault(precision, "");
+        setDefault(quantization, "auto");
         setDefault(sampler, "");
         setDefault(reward, "");
         setDefault(temperature, 0.0);
@@ -132,6 +135,11 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
     /** Compute dtype, float32 or bfloat16; empty for that of the model's training, else float32. */
     public Param<String> precision() {
         return precision;
+    }
+
+    /** Quantization of the base model: nf4, none, or auto for that of training or of the folder. */
+    public Param<String> quantization() {
+        return quantization;
     }
 
     final Draws draws() {

@@ -17,6 +17,7 @@ import org.apache.parquet.io.RecordReader;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.ParquetReaders;
 
 /**
  * Reads the problems of one file by row group.
@@ -28,8 +29,7 @@ import org.waggle.common.storage.Storage;
 record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
     /** Reads where the row groups are. */
     static ProblemReader open(Storage storage, Path path) {
-        try (ParquetFileReader reader =
-                ParquetFileReader.open(HadoopInputFile.fromPath(path, storage.configuration(path)))) {
+        try (ParquetFileReader reader = ParquetReaders.open(storage, path)) {
             return new ProblemReader(storage, path, reader.getFooter());
         } catch (IOException | RuntimeException e) {
             throw damaged(path, e);

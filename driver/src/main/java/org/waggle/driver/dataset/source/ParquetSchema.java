@@ -9,7 +9,6 @@ import org.apache.parquet.column.page.PageReadStore;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
 import org.apache.parquet.hadoop.ParquetFileReader;
-import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.apache.parquet.io.ColumnIOFactory;
 import org.apache.parquet.io.RecordReader;
 import org.apache.parquet.schema.GroupType;
@@ -19,6 +18,7 @@ import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.files.ParquetReaders;
 
 /** Reads what column inference needs from one Parquet file, without Spark. */
 record ParquetSchema(Storage storage, Path file) {
@@ -80,7 +80,7 @@ record ParquetSchema(Storage storage, Path file) {
 
     ParquetFileReader open() throws IOException {
         try {
-            return ParquetFileReader.open(HadoopInputFile.fromPath(file, storage.configuration(file)));
+            return ParquetReaders.open(storage, file);
         } catch (RuntimeException e) {
             // Parquet reports a wrong magic number as a plain RuntimeException.
             try (DataText text = DataText.open(new PackedFile(storage, file))) {

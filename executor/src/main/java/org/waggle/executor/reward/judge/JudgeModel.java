@@ -7,6 +7,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.inference.InferenceModel;
@@ -27,6 +28,7 @@ import org.waggle.executor.reward.judge.ModelReward.Prompting;
  * @param prompting its prompt format
  * @param variables further variables of its chat template, each as JSON
  * @param precision type of its weights
+ * @param quantization how its linear layers are held
  * @param threads CPU threads of one call
  */
 public record JudgeModel(
@@ -35,6 +37,7 @@ public record JudgeModel(
         Prompting prompting,
         Map<String, String> variables,
         Precision precision,
+        Quantization quantization,
         int threads) {
     /** Sequences that an LLM judge decodes at once. */
     public static final int SLOTS = 32;
@@ -56,7 +59,7 @@ public record JudgeModel(
      * @throws RunException if it is missing or has the wrong head
      */
     public InferenceModel read(Storage storage) {
-        InferenceModel model = withHead(storage).in(precision);
+        InferenceModel model = withHead(storage).in(precision).in(quantization);
         requireHead(model.spec());
         boolean isChat = prompting == Prompting.AUTO
                 ? model.spec().prompts() instanceof PromptRecipe.Chat
@@ -122,7 +125,7 @@ public record JudgeModel(
 
     /** Returns the same settings for a model in another folder. */
     public JudgeModel at(String folder) {
-        return new JudgeModel(folder, answer, prompting, variables, precision, threads);
+        return new JudgeModel(folder, answer, prompting, variables, precision, quantization, threads);
     }
 
     /** Calls a function with the open model, on the calling task's device. */

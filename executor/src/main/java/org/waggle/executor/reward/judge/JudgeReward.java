@@ -18,6 +18,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -122,7 +123,13 @@ public record JudgeReward(
         @Default("brief")
         @Doc("What the judge writes before its verdict: brief (a few sentences), principles (weighted principles, then"
                 + " a critique) or think (scores by dimension in <think> tags, with the verdict in <answer> tags).")
-        Reasoning reasoning)
+        Reasoning reasoning,
+
+        @Later
+        @Default("auto")
+        @Doc(
+                "Quantization of a local judge's linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
+        Quantization quantization)
         implements ModelJudge {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -140,6 +147,11 @@ public record JudgeReward(
         headers = new Service(server, headers, timeoutSeconds, retries).headers();
         Check.that(extraBody.isEmpty() || !server.isEmpty(), "extra-body", "a map", "must be empty without a server");
         ChatRequests.check(extraBody);
+        Check.that(
+                quantization != Quantization.NF4 || server.isEmpty(),
+                "quantization",
+                "nf4",
+                "must not be set with a server, which loads the model itself");
         Check.that(concurrency >= 1 && concurrency <= 1024, "concurrency", concurrency, "must be from 1 to 1024");
         new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning).check(criteria);
         Check.that(separator.isEmpty() || !compares, "separator", separator, "must be empty when compares is true");
@@ -168,9 +180,15 @@ public record JudgeReward(
     }
 
     @Override
+    public boolean generatesLocally() {
+        return server.isEmpty();
+    }
+
+    @Override
     public Optional<JudgeModel> asked() {
         return server.isEmpty()
-                ? Optional.of(new JudgeModel(model, JudgeModel.Answer.WORDS, prompting, variables, precision, threads))
+                ? Optional.of(new JudgeModel(
+                        model, JudgeModel.Answer.WORDS, prompting, variables, precision, quantization, threads))
                 : Optional.empty();
     }
 

@@ -1,7 +1,13 @@
 package org.waggle.executor.reward.judge;
 
+import java.util.Map;
 import java.util.Optional;
+import org.waggle.common.data.Records;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -20,6 +26,25 @@ public interface ModelJudge extends Reward {
     /** Whether an input that exceeds the model's context length is truncated instead of failing the reward. */
     default boolean truncates(ModelSpec spec) {
         return false;
+    }
+
+    /**
+     * Returns a tree of components in which each reward that names a model of the recipe has that model's quantization,
+     * unless it sets its own.
+     */
+    static Object inheritingQuantization(Object root, Recipe recipe) {
+        return Components.replace(root, ModelJudge.class, judge -> {
+            if (!(judge instanceof Record keys)) {
+                return judge;
+            }
+            Map<String, Object> values = Records.values(keys);
+            values.replaceAll((key, value) -> inheritingQuantization(value, recipe));
+            if (judge.asked().map(model -> recipe.model(model.source())).orElse(null)
+                    instanceof ModelRecipe.Pretrained named) {
+                values.replace("quantization", Quantization.AUTO, named.quantization());
+            }
+            return Records.with(keys, values.values());
+        });
     }
 
     @Override

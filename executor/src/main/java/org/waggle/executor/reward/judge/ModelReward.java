@@ -18,6 +18,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.NameOrIndex;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.engine.ClassifierConfig;
@@ -89,7 +90,12 @@ public record ModelReward(
         @Default("false")
         @Doc(
                 "Whether an encoder truncates an input that exceeds its context length, the longer text first, instead of failing. One trained with truncate always does.")
-        boolean truncate)
+        boolean truncate,
+
+        @Later
+        @Default("auto")
+        @Doc("Quantization of the linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
+        Quantization quantization)
         implements ModelJudge {
     /** The scale of the score. */
     public enum Output {
@@ -210,7 +216,7 @@ public record ModelReward(
     }
 
     private JudgeModel opened() {
-        return new JudgeModel(model, JudgeModel.Answer.VALUES, prompts, Map.of(), precision, threads);
+        return new JudgeModel(model, JudgeModel.Answer.VALUES, prompts, Map.of(), precision, quantization, threads);
     }
 
     @Override

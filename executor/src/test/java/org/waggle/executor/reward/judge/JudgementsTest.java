@@ -19,6 +19,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
 import org.waggle.executor.task.Addition;
@@ -51,7 +52,8 @@ class JudgementsTest {
                 Map.of(),
                 Precision.FLOAT32,
                 1,
-                Reasoning.BRIEF);
+                Reasoning.BRIEF,
+                Quantization.AUTO);
     }
 
     @Test

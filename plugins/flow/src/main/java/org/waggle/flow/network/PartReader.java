@@ -42,6 +42,12 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
             if (!root.isObject()) {
                 throw RunException.input("Cannot read %s: not a JSON object", where);
             }
+            if (root.hasNonNull("quantization_config")) {
+                throw RunException.input(
+                        "Cannot read %s: unsupported quantization_config: %s (use the unquantized model; only language and reward models of text can be quantized)",
+                        where,
+                        root.path("quantization_config").path("quant_method").asText("no quant_method"));
+            }
             return new ConfigNode(root, where);
         } catch (JsonProcessingException e) {
             throw RunException.input("Cannot read %s: not JSON (%s)", where, e.getOriginalMessage());

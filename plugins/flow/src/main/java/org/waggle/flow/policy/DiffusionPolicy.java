@@ -101,11 +101,6 @@ final class DiffusionPolicy implements Policy, Denoiser {
     }
 
     @Override
-    public FloatBuffer slice(long from, long to) {
-        return network.slice(from, to);
-    }
-
-    @Override
     public <S> S session(SessionSpec<S> spec) {
         throw RunException.input("Cannot decode text: the model generates %s", shape.mediaType());
     }

@@ -10,6 +10,7 @@ import org.waggle.common.data.ValueTargets;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TorchModule;
@@ -145,5 +146,14 @@ public record DiffusionShape(Pipeline pipeline, double guidance, String negative
     public Policy open(ComputeSettings settings, WeightSource source) {
         return new DiffusionPolicy(
                 this, settings, TorchModule.open(pipeline.denoiser().module(), settings, source));
+    }
+
+    @Override
+    public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
+        WeightSource weights = source.values(0, layout().size(), settings.precision());
+        return forLora
+                ? new DiffusionPolicy(
+                        this, settings, TorchModule.openBase(pipeline.denoiser().module(), settings, weights))
+                : open(settings, weights);
     }
 }

@@ -14,9 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Level;
@@ -105,6 +107,17 @@ class StableDiffusionFolderTest {
         pipeline.scheduler(name, members);
 
         assertThatThrownBy(pipeline::open).hasMessageContainingAll(TinyPipeline.SCHEDULER, message);
+    }
+
+    @Test
+    void quantizationIsRefused() throws IOException {
+        TinyPipeline pipeline = TinyPipeline.create(root);
+        assertThatThrownBy(() -> QuantizedModels.of(pipeline.open(), Quantization.NF4))
+                .hasMessageContainingAll("Invalid quantization: nf4", "remove the setting");
+
+        pipeline.write("unet/config.json", "{\"quantization_config\": {\"quant_method\": \"bitsandbytes\"}}");
+        assertThatThrownBy(pipeline::open)
+                .hasMessageContaining("unsupported quantization_config: bitsandbytes (use the");
     }
 
     @Test

@@ -16,6 +16,8 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.gradient.Replies;
@@ -43,7 +45,12 @@ public record ValueReward(
         Precision precision,
 
         @Default("1") @Doc("Number of CPU threads per call.")
-        int threads)
+        int threads,
+
+        @Later
+        @Default("auto")
+        @Doc("Quantization of the linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
+        Quantization quantization)
         implements ModelJudge {
     /** Validates the keys. */
     public ValueReward {
@@ -116,7 +123,13 @@ public record ValueReward(
     @Override
     public Optional<JudgeModel> asked() {
         return Optional.of(new JudgeModel(
-                model, JudgeModel.Answer.VALUES, ModelReward.Prompting.AUTO, Map.of(), precision, threads));
+                model,
+                JudgeModel.Answer.VALUES,
+                ModelReward.Prompting.AUTO,
+                Map.of(),
+                precision,
+                quantization,
+                threads));
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.data.TrainingItem;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.ItemLoss;
@@ -54,7 +55,7 @@ class FormulasTest {
             return List.of(
                     new LambdaReturn(0.9),
                     new RankingReward(),
-                    new ValueReward("value", Precision.FLOAT32, 1),
+                    new ValueReward("value", Precision.FLOAT32, 1, Quantization.AUTO),
                     EVALUATOR,
                     new AdaptiveCompute(4, 0.9, true, 0, 0.5, new SelfQuestion("Again?", "Yes", "No"), SETTINGS));
         }

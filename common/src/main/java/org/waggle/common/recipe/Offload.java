@@ -1,0 +1,18 @@
+package org.waggle.common.recipe;
+
+/** What training keeps in host memory instead of on the GPU. It changes no gradient's bits. */
+public enum Offload {
+    /** The least that fits the GPU. The driver replaces it whenever a run starts or resumes. */
+    AUTO,
+    /** Nothing. */
+    NONE,
+    /** The layer inputs that gradient checkpointing saves. */
+    ACTIVATIONS,
+    /** Those, and the linear layers of an adapter's base model, which are uploaded one layer at a time. */
+    BASE;
+
+    /** Returns whether the saved layer inputs are in host memory. */
+    public boolean movesActivations() {
+        return this == ACTIVATIONS || this == BASE;
+    }
+}

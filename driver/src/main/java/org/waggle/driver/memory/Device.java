@@ -1,0 +1,13 @@
+package org.waggle.driver.memory;
+
+/** What a run computes on. */
+enum Device {
+    CPU,
+    GPU,
+    /** The GPU of a single process, which also holds the master weights and the optimizer state. */
+    GPU_WITH_STATE;
+
+    boolean isGpu() {
+        return this != CPU;
+    }
+}

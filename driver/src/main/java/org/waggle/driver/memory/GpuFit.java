@@ -1,0 +1,82 @@
+package org.waggle.driver.memory;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.waggle.common.data.Choice;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Offload;
+
+/**
+ * Chooses settings that fit a GPU. They depend on its total memory, never on what happens to be free.
+ *
+ * @param bytes its memory
+ * @param lanes most lanes that share it
+ */
+public record GpuFit(long bytes, int lanes) {
+    /** The rest is for the CUDA context, kernel workspaces and fragmentation. */
+    static final double USABLE = 0.9;
+
+    private static final int MIN_MICRO_BATCH_TOKENS = 1024;
+
+    /** Returns the engine settings, with lower values for those of slots and micro-batch that the recipe left open. */
+    public EngineRecipe engine(RunMemory run, Set<Choice> open) {
+        SlotRange slots = open.contains(Choice.SLOTS)
+                ? SlotRange.of(run)
+                : new SlotRange(run.engine().slots(), run.engine().slots());
+        List<Integer> sizes = open.contains(Choice.MICRO_BATCH)
+                ? Stream.iterate(
+                                run.engine().microBatchTokens(),
+                                tokens -> tokens >= MIN_MICRO_BATCH_TOKENS,
+                                tokens -> tokens / 2)
+                        .toList()
+                : List.of(run.engine().microBatchTokens());
+        List<RunMemory> offloads = offloads(run.withEngine("slots", slots.min()));
+        // Smaller micro-batches cost less time than uploading the base for each of them.
+        RunMemory training = best(sizes.stream()
+                .flatMap(tokens -> offloads.stream().map(each -> each.withEngine("micro-batch-tokens", tokens)))
+                .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
+                .toList());
+        double least = excess(training);
+        return training.withEngine(
+                        "slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= least))
+                .withEngine("offload", run.engine().offload())
+                .engine();
+    }
+
+    /** Replaces {@code offload: auto} by the least that fits. */
+    RunMemory offloaded(RunMemory run) {
+        return best(offloads(run));
+    }
+
+    private static List<RunMemory> offloads(RunMemory run) {
+        if (run.engine().offload() != Offload.AUTO) {
+            return List.of(run);
+        }
+        Stream<RunMemory> possible = Stream.of(Offload.ACTIVATIONS, Offload.BASE)
+                .filter(any -> run.engine().gradientCheckpointing())
+                .map(offload -> run.withEngine("offload", offload))
+                .filter(RunMemory::isValid);
+        return Stream.concat(Stream.of(run.withEngine("offload", Offload.NONE)), possible)
+                .toList();
+    }
+
+    /** Returns the first that fits, or else the first of those that come closest. */
+    private RunMemory best(List<RunMemory> candidates) {
+        RunMemory best = candidates.get(0);
+        double least = Double.MAX_VALUE;
+        for (int i = 0; i < candidates.size() && least > 0; i++) {
+            double excess = excess(candidates.get(i));
+            if (excess < least) {
+                least = excess;
+                best = candidates.get(i);
+            }
+        }
+        return best;
+    }
+
+    private double excess(RunMemory run) {
+        return run.need(Device.GPU).excess(need -> need.gpuBytes(lanes), USABLE * bytes);
+    }
+}

@@ -1,0 +1,184 @@
+package org.waggle.driver.memory;
+
+import static org.waggle.driver.memory.MemoryPart.mebibytes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.spark.SparkSessions;
+
+/** Compares a run's plan with an executor's memory, for {@code check}, {@code doctor} and {@code train}. */
+public record MemoryCheck(PlacedRun run) {
+    private static final double MEBIBYTE = 1 << 20;
+    private static final double GIBIBYTE = 1 << 30;
+
+    /** What Spark, the JVM and libtorch take by themselves. */
+    private static final double PROCESS_BYTES = 700e6;
+
+    private static final double OVERHEAD_FACTOR = 0.1;
+    private static final double MIN_OVERHEAD = 384 * MEBIBYTE;
+
+    /** Advice must remove this share of a shortage. */
+    private static final double MIN_SAVING = 0.05;
+
+    private static final String LARGER_GPU = "use a GPU with more memory";
+
+    /**
+     * One comparison.
+     *
+     * @param found what is needed and what is there
+     * @param advice empty if it fits
+     */
+    public record Result(String found, String advice) {
+        /** Returns a warning if it does not fit. */
+        public Optional<String> hint() {
+            return advice.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("memory may run out: the run %s; %s".formatted(found, advice));
+        }
+    }
+
+    /** Compares host memory, and then device memory if there is a GPU. */
+    public List<Result> results() {
+        return Stream.concat(Stream.of(host()), gpu().stream()).toList();
+    }
+
+    private Result host() {
+        MemoryNeed need = run.need();
+        double heap = run.hardware().heap();
+        double offHeap = isInContainer() ? overhead() : run.hardware().machine() - Math.min(heap, heapBytes(need));
+        String found = "needs %,.0f MiB of heap (has %,.0f) and %,.0f MiB off-heap (has %,.0f)"
+                .formatted(
+                        heapBytes(need) / MEBIBYTE, heap / MEBIBYTE, offHeapBytes(need) / MEBIBYTE, offHeap / MEBIBYTE);
+        String moreHeap = SparkSessions.isOneProcess(run.conf())
+                ? "raise the heap with WAGGLE_JAVA_OPTS=-Xmx… or spark.driver.memory"
+                : "raise spark.executor.memory, or add executors";
+        String moreOffHeap = isInContainer() ? "raise spark.executor.memoryOverhead" : "use a machine with more memory";
+        return new Result(
+                found,
+                joined(Stream.concat(
+                        advice(this::heapBytes, heap, moreHeap), advice(this::offHeapBytes, offHeap, moreOffHeap))));
+    }
+
+    Optional<Result> gpu() {
+        if (!run.device().isGpu()) {
+            return Optional.empty();
+        }
+        String found = "needs up to %.1f GiB of GPU memory (has %.1f, of which %.1f are usable)"
+                .formatted(gpuBytes(run.need()) / GIBIBYTE, run.gpuBytes() / GIBIBYTE, usable() / GIBIBYTE);
+        return Optional.of(new Result(found, joined(advice(this::gpuBytes, usable(), LARGER_GPU))));
+    }
+
+    /**
+     * Refuses a run whose weights alone exceed the GPU. The rest of the plan is an upper bound, so it only warns.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireGpu() {
+        double weights = run.need().gpuWeightBytes();
+        if (weights > run.hardware().gpu()) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s: its weights need %.1f GiB of GPU memory, the GPU has %.1f (%s)"
+                            .formatted(
+                                    run.recipe().name(),
+                                    weights / GIBIBYTE,
+                                    run.hardware().gpu() / GIBIBYTE,
+                                    joined(advice(MemoryNeed::gpuWeightBytes, usable(), LARGER_GPU))));
+        }
+    }
+
+    /**
+     * Refuses a run whose host memory exceeds this machine's.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireMachine() {
+        ToDoubleFunction<MemoryNeed> bytes = need -> heapBytes(need) + offHeapBytes(need) + PROCESS_BYTES;
+        double room = run.hardware().machine();
+        int nodes = run.recipe().allNodes().size();
+        String advice = joined(advice(
+                bytes, room, (nodes > 1 ? "use fewer nodes" : "use a smaller model") + ", or a cluster with --master"));
+        if (!advice.isEmpty()) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s here: %s %s of host memory, this machine has %s (%s)"
+                            .formatted(
+                                    run.recipe().name(),
+                                    nodes > 1 ? nodes + " nodes need" : "it needs",
+                                    mebibytes(bytes.applyAsDouble(run.need())),
+                                    mebibytes(room),
+                                    advice));
+        }
+    }
+
+    /**
+     * Refuses a run that needs more heap than this process may take, as in a session that somebody else started.
+     *
+     * @throws RunException of kind {@link FailureKind#RESOURCE}
+     */
+    public void requireHeap() {
+        double need = heapBytes(run.need());
+        double room = run.hardware().heap();
+        if (need > room) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot run %s in this session: it needs %s of heap, the driver has %s (start the session with a larger spark.driver.memory)"
+                            .formatted(run.recipe().name(), mebibytes(need), mebibytes(room)));
+        }
+    }
+
+    /** Returns the remedies that reduce a shortage, and then the advice on hardware; nothing without a shortage. */
+    private Stream<String> advice(ToDoubleFunction<MemoryNeed> bytes, double limit, String hardware) {
+        double excess = run.need().excess(bytes, limit);
+        if (excess == 0) {
+            return Stream.empty();
+        }
+        Stream<String> remedies = Stream.of(Remedy.values())
+                .filter(remedy -> remedy != Remedy.VLLM || run.device().isGpu())
+                .filter(remedy -> run.after(remedy)
+                        .filter(changed -> changed.need().excess(bytes, limit) <= (1 - MIN_SAVING) * excess)
+                        .isPresent())
+                .map(Remedy::text);
+        return Stream.concat(remedies, Stream.of(hardware));
+    }
+
+    private static String joined(Stream<String> advice) {
+        return advice.distinct().collect(Collectors.joining("; "));
+    }
+
+    private double heapBytes(MemoryNeed need) {
+        return need.heapBytes(run.executors());
+    }
+
+    private double offHeapBytes(MemoryNeed need) {
+        return need.offHeapBytes(run.lanes());
+    }
+
+    private double gpuBytes(MemoryNeed need) {
+        return need.gpuBytes(run.lanes());
+    }
+
+    private double usable() {
+        return GpuFit.USABLE * run.gpuBytes();
+    }
+
+    /** Containers are killed above heap and overhead; elsewhere the machine is the limit. */
+    private boolean isInContainer() {
+        String master = run.conf().get("spark.master");
+        return master.startsWith("yarn") || master.startsWith("k8s");
+    }
+
+    private double overhead() {
+        SparkConf conf = run.conf();
+        double factor = conf.getDouble("spark.executor.memoryOverheadFactor", OVERHEAD_FACTOR);
+        return conf.contains("spark.executor.memoryOverhead")
+                ? conf.getSizeAsMb("spark.executor.memoryOverhead") * MEBIBYTE
+                : Math.max(MIN_OVERHEAD, factor * run.hardware().heap());
+    }
+}

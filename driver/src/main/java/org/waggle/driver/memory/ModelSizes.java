@@ -1,0 +1,59 @@
+package org.waggle.driver.memory;
+
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.DecodingMemory;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * What the plan needs of a model's layout. It is counted once, because fitting a run tries many settings.
+ *
+ * @param values of all weights but an adapter's
+ * @param trained values of the adapter, or all
+ */
+record ModelSizes(long values, long trained, Matrices linear, Matrices quantized, Map<Precision, GpuMemory> gpu) {
+    private static final Pattern AFTER_LAYER = Pattern.compile("(?<=\\d)\\..*");
+
+    /** The values of some matrices: of all, and of those in the largest layer. */
+    record Matrices(long values, long layer) {
+        static Matrices of(List<Parameter> matrices) {
+            Map<String, Long> layers = matrices.stream()
+                    .collect(Collectors.groupingBy(
+                            weight -> AFTER_LAYER.matcher(weight.name()).replaceFirst(""),
+                            Collectors.summingLong(Parameter::size)));
+            LongSummaryStatistics sizes =
+                    layers.values().stream().mapToLong(Long::longValue).summaryStatistics();
+            return new Matrices(sizes.getSum(), Math.max(0, sizes.getMax()));
+        }
+    }
+
+    static ModelSizes of(ModelSpec spec) {
+        ParameterLayout layout = spec.shape().layout();
+        List<Parameter> linear =
+                layout.parameters().stream().filter(Parameter::isLinear).toList();
+        return new ModelSizes(
+                layout.size(),
+                spec.parameters(),
+                Matrices.of(linear),
+                Matrices.of(linear.stream().filter(spec::isQuantized).toList()),
+                Stream.of(Precision.values())
+                        .collect(Collectors.toMap(precision -> precision, spec.shape()::gpuMemory)));
+    }
+
+    GpuMemory gpu(Precision precision) {
+        return Objects.requireNonNull(gpu.get(precision));
+    }
+
+    DecodingMemory decoding(Precision precision) {
+        return gpu(precision).cache();
+    }
+}

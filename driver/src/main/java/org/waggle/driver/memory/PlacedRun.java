@@ -1,0 +1,122 @@
+package org.waggle.driver.memory;
+
+import java.util.Optional;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.recipe.GradientTransport;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.spark.EveryExecutor;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.PromisedCluster;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.state.StateHolding;
+import org.waggle.executor.engine.DeviceShard;
+import org.waggle.executor.engine.DeviceValues;
+
+/** A run on given executors: what it offloads, where its state is, and how much memory that takes. */
+public final class PlacedRun {
+    private final RunMemory given;
+    private final SparkConf conf;
+    private final int executors;
+    private final Hardware hardware;
+    private final RunMemory resolved;
+    private final Device device;
+
+    /** Places a run on so many executors, each with this hardware. */
+    public PlacedRun(RunMemory run, SparkConf conf, int executors, Hardware hardware) {
+        this.given = run;
+        this.conf = conf;
+        this.executors = Math.max(1, executors);
+        this.hardware = hardware;
+        this.resolved = hardware.gpu() > 0 ? new GpuFit(gpuBytes(), lanes()).offloaded(run) : run;
+        this.device = hardware.gpu() == 0 ? Device.CPU : holdsState() ? Device.GPU_WITH_STATE : Device.GPU;
+    }
+
+    /** Places a run by Spark's settings, without executors. The host memory is that of this process. */
+    public static PlacedRun promised(RunMemory run, SparkConf conf) {
+        return new PlacedRun(run, conf, PromisedCluster.of(conf).executors(), Hardware.here(GpuSize.promised(conf)));
+    }
+
+    /** Places a run on a session's executors, one of which stands for all. */
+    public static PlacedRun on(JavaSparkContext spark, RunMemory run) {
+        SparkConf conf = spark.getConf();
+        Hardware hardware = Hardware.ofExecutor(spark);
+        int executors = conf.getBoolean("spark.dynamicAllocation.enabled", false)
+                ? PromisedCluster.of(conf).executors()
+                : EveryExecutor.places(spark).size();
+        return new PlacedRun(run, conf, executors, hardware);
+    }
+
+    /** Returns the recipe, with {@code engine.offload} resolved if there is a GPU. */
+    public Recipe recipe() {
+        return resolved.recipe();
+    }
+
+    /** Returns how the session that this was placed on holds the training state. */
+    public StateHolding holding(JavaSparkContext spark) {
+        return device == Device.GPU_WITH_STATE
+                ? new StateHolding.OnDevice(new DeviceShard.Place(
+                        DeviceValues.newOwner(),
+                        TaskGpus.ofTask().orElseThrow(),
+                        given.engine().threadsPerLane()))
+                : StateHolding.inMemory(spark, given.engine().gradientTransport());
+    }
+
+    private boolean holdsState() {
+        // With local[N,F], tasks are retried, so the state cannot be updated in place.
+        return SparkSessions.isOneProcess(conf)
+                && !conf.get("spark.master").contains(",")
+                && given.engine().gradientTransport() == GradientTransport.FLOAT32
+                && gpuBytesForState() <= gpuBytes();
+    }
+
+    /** Returns the size of the smallest GPU that holds the state too. */
+    double gpuBytesForState() {
+        return resolved.need(Device.GPU_WITH_STATE).gpuBytes(Integer.MAX_VALUE) / GpuFit.USABLE;
+    }
+
+    /** Returns the most lanes that an executor runs at once. */
+    int lanes() {
+        if (hardware.gpu() > 0) {
+            return TaskGpus.tasksPerGpu(conf);
+        }
+        return conf.getInt("spark.executor.cores", Integer.MAX_VALUE);
+    }
+
+    /** Returns the GPU memory that the run may use. */
+    long gpuBytes() {
+        return GpuSize.allowed(conf, hardware.gpu());
+    }
+
+    /** Returns the run after following some advice, unless it cannot be followed. */
+    Optional<PlacedRun> after(Remedy remedy) {
+        return Optional.of(remedy.applyTo(given))
+                .filter(RunMemory::isValid)
+                .map(run -> new PlacedRun(run, conf, executors, hardware));
+    }
+
+    MemoryNeed need() {
+        return resolved.need(device);
+    }
+
+    MemoryPlan plan(int part, int node) {
+        return resolved.plan(part, node, device);
+    }
+
+    Device device() {
+        return device;
+    }
+
+    SparkConf conf() {
+        return conf;
+    }
+
+    int executors() {
+        return executors;
+    }
+
+    Hardware hardware() {
+        return hardware;
+    }
+}

@@ -1,0 +1,59 @@
+package org.waggle.driver.memory;
+
+import java.util.stream.Stream;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.driver.phase.FirstProblems;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * A trained model, with what its memory plan must read from files.
+ *
+ * @param longestPrompt in tokens
+ */
+record PlannedModel(BaseModel base, int longestPrompt) {
+    /** Only tasks that this model gets count: its tokenizer may not cover those of another model. */
+    static PlannedModel of(Recipe recipe, Model model) {
+        Stream<Recipe> evaluated = recipe.evaluators().isEmpty() ? Stream.empty() : Stream.of(recipe);
+        Stream<Recipe> scored = recipe.phases().stream()
+                .filter(phase -> phase.sampling().isPresent() || phase.signals().contains(TrainingSignal.REWARDS))
+                .map(recipe::of);
+        int longest = Stream.concat(evaluated, scored)
+                .distinct()
+                .mapToInt(view -> promptTokens(view, model.spec()))
+                .max()
+                .orElse(0);
+        return new PlannedModel(BaseModel.of(model), longest);
+    }
+
+    private static int promptTokens(Recipe view, ModelSpec model) {
+        if (view.hasEnvironment()) {
+            return view.episodes().maxPromptTokens();
+        }
+        NodeRecipe node = view.node(model.name());
+        return DerivedTask.source(node.task()) instanceof RowTask dataset
+                ? dataset.maxTokens()
+                : new FirstProblems(view, node, model).longestPrompt();
+    }
+
+    ModelSpec spec() {
+        return base.spec();
+    }
+
+    /** Returns the tokens of the longest prompt with the longest completion. */
+    int longestSequence(Recipe recipe) {
+        int completion = Stream.concat(
+                        recipe.phases().stream().flatMap(phase -> phase.sampling().stream()),
+                        recipe.evaluators().values().stream().map(Evaluator::sampling))
+                .mapToInt(SamplingSettings::maxTokens)
+                .max()
+                .orElse(0);
+        return (int) Math.min(spec().shape().maxPositions(), (long) longestPrompt + completion);
+    }
+}

@@ -1,0 +1,105 @@
+package org.waggle.driver.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.MemoryPart.Owner;
+import org.waggle.driver.memory.MemoryPart.When;
+import org.waggle.executor.policy.ModelSpec;
+
+/** The memory of a whole recipe. Files are read once, so that other settings can be tried cheaply. */
+public final class RunMemory {
+    private final Recipe recipe;
+    private final List<Loaded> parts;
+
+    /**
+     * The models of one of the recipe's parts.
+     *
+     * @param otherBytes the weights of further models, such as image encoders
+     */
+    record Loaded(List<PlannedModel> nodes, List<JudgeFootprint> judges, double otherBytes) {
+        private Stream<MemoryNeed.Stage> stages(Recipe part, Device device) {
+            List<List<MemoryPart>> models = new ArrayList<>();
+            nodes.forEach(node -> models.add(new MemoryPlan(part, node, device).parts()));
+            judges.forEach(judge -> models.add(judge.parts(device)));
+            models.add(List.of(new MemoryPart(When.ALWAYS, Owner.PROCESS, "other models", otherBytes, "").on(device)));
+            return MemoryNeed.Stage.of(models);
+        }
+    }
+
+    private RunMemory(Recipe recipe, List<Loaded> parts) {
+        this.recipe = recipe;
+        this.parts = parts;
+    }
+
+    /** Reads the models that a recipe names. */
+    public static RunMemory of(Recipe recipe, Storage storage) {
+        JudgePlan judges = new JudgePlan(recipe, storage);
+        return new RunMemory(recipe, recipe.parts().stream().map(judges::loaded).toList());
+    }
+
+    Recipe recipe() {
+        return recipe;
+    }
+
+    EngineRecipe engine() {
+        return recipe.engine();
+    }
+
+    Stream<ModelSpec> trained() {
+        return parts.stream().flatMap(part -> part.nodes().stream()).map(PlannedModel::spec);
+    }
+
+    MemoryNeed need(Device device) {
+        List<Recipe> recipes = recipe.parts();
+        return new MemoryNeed(
+                IntStream.range(0, parts.size())
+                        .boxed()
+                        .flatMap(i -> parts.get(i).stages(recipes.get(i), device))
+                        .toList(),
+                engine());
+    }
+
+    /** Returns the plan of a node in one of {@link Recipe#parts()}. */
+    MemoryPlan plan(int part, int node, Device device) {
+        return new MemoryPlan(recipe.parts().get(part), parts.get(part).nodes().get(node), device);
+    }
+
+    /** Returns whether a run would accept these settings. */
+    boolean isValid() {
+        return recipe.contradictions().isEmpty()
+                && trained()
+                        .allMatch(model -> OffloadSupport.objection(engine().offload(), model)
+                                .isEmpty());
+    }
+
+    RunMemory with(String key, Object value) {
+        return new RunMemory(Records.with(recipe, key, value), parts);
+    }
+
+    RunMemory withEngine(String key, Object value) {
+        return with("engine", Records.with(engine(), key, value));
+    }
+
+    RunMemory withTrained(UnaryOperator<ModelSpec> change) {
+        UnaryOperator<PlannedModel> changed =
+                node -> new PlannedModel(node.base().with(change.apply(node.spec())), node.longestPrompt());
+        return withParts(
+                part -> new Loaded(part.nodes().stream().map(changed).toList(), part.judges(), part.otherBytes()));
+    }
+
+    RunMemory withJudges(UnaryOperator<JudgeFootprint> change) {
+        return withParts(part ->
+                new Loaded(part.nodes(), part.judges().stream().map(change).toList(), part.otherBytes()));
+    }
+
+    private RunMemory withParts(UnaryOperator<Loaded> change) {
+        return new RunMemory(recipe, parts.stream().map(change).toList());
+    }
+}

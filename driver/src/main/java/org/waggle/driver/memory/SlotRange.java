@@ -1,0 +1,71 @@
+package org.waggle.driver.memory;
+
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Sampler;
+import org.waggle.driver.phase.Reinforcement;
+import org.waggle.executor.sampler.PlainSampler;
+
+/** The values of {@code engine.slots} that a recipe can use: from its widest search to all sequences of a lane. */
+record SlotRange(int min, int max) {
+    /** A batch is padded to a multiple of this many rows. */
+    static final int STEP = 4;
+
+    /** The range ends at the recipe's present value, or earlier. */
+    static SlotRange of(RunMemory run) {
+        Recipe recipe = run.recipe();
+        List<Sampler> samplers = Stream.concat(
+                        recipe.phases().stream()
+                                .filter(Reinforcement.class::isInstance)
+                                .map(phase -> ((Reinforcement) phase).sampler()),
+                        recipe.evaluators().values().stream().flatMap(evaluator -> evaluator.search().stream()))
+                .toList();
+        int widest = samplers.stream().mapToInt(Sampler::slotsNeeded).max().orElse(1);
+        // Searches and diffusion models use several slots per completion.
+        boolean isCountable = samplers.stream().allMatch(PlainSampler.class::isInstance)
+                && run.trained().allMatch(model -> model.media().isEmpty());
+        long sequences = isCountable ? sequencesPerLane(recipe) : 0;
+        int limit = run.engine().slots();
+        return new SlotRange(padded(widest, limit), sequences == 0 ? limit : padded(sequences, limit));
+    }
+
+    /** Returns the largest value that passes a test which smaller ones pass too; at least {@link #min}. */
+    int largest(IntPredicate fits) {
+        int low = min;
+        int high = max;
+        while (low < high) {
+            int middle = padded((low + high) / 2 + 1L, high);
+            if (fits.test(middle)) {
+                low = middle;
+            } else {
+                high = middle - STEP;
+            }
+        }
+        return low;
+    }
+
+    /** Lanes get whole groups. An adaptive allocator's groups have no known size. */
+    private static long sequencesPerLane(Recipe recipe) {
+        int lanes = recipe.engine().rolloutLanes();
+        LongStream trained = recipe.phases().stream()
+                .filter(phase -> phase.sampling().isPresent())
+                .mapToLong(phase -> phase.completionsPerStep() == 0
+                        ? Integer.MAX_VALUE
+                        : ceilDiv(phase.problemsPerStep(), lanes)
+                                * ceilDiv(phase.completionsPerStep(), phase.problemsPerStep()));
+        LongStream evaluated = recipe.evaluators().values().stream()
+                .mapToLong(evaluator -> ceilDiv(evaluator.problems(), lanes) * evaluator.samples());
+        return LongStream.concat(trained, evaluated).max().orElse(0);
+    }
+
+    private static int padded(long slots, int limit) {
+        return (int) Math.min(limit, STEP * ceilDiv(slots, STEP));
+    }
+
+    private static long ceilDiv(long dividend, long divisor) {
+        return (dividend + divisor - 1) / divisor;
+    }
+}

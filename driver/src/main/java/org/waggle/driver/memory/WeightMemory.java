@@ -1,0 +1,126 @@
+package org.waggle.driver.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.DecodingPrecision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.driver.memory.MemoryPart.Owner;
+import org.waggle.driver.memory.MemoryPart.When;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.policy.ModelSpec;
+
+/** The memory of an open model's weights. */
+record WeightMemory(BaseModel base, Precision precision, Offload offload, Device device) {
+    /** Four bits, and a float32 scale for 64 values. */
+    private static final double NF4_BYTES = 0.5625;
+
+    /** The indices and float32 values of {@code block_rows} in stored.py. */
+    private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
+
+    /**
+     * Returns whether a trained model is a frozen base with an adapter beside it. A diffusion policy copies its base.
+     */
+    boolean isAdapted() {
+        return spec().adapter() instanceof Lora && spec().media().isEmpty();
+    }
+
+    /** Returns the weights of a trained model. */
+    List<MemoryPart> trained() {
+        List<MemoryPart> parts = new ArrayList<>(spec().adapter() instanceof Lora ? frozen() : List.of());
+        parts.add(version(When.ALWAYS, isAdapted() ? "adapter" : "weights", "; twice while lanes use two versions"));
+        return parts;
+    }
+
+    /** Returns the weights of a model that only scores. */
+    List<MemoryPart> forInference() {
+        return isAdapted() ? trained() : frozen();
+    }
+
+    /** Returns one version of what is trained. */
+    MemoryPart version(When when, String what, String remark) {
+        // Joining the adapters of fused projections pads their copy with zeros.
+        double bytes = isAdapted()
+                ? (double) sizes().trained() * (Float.BYTES + 2 * precision.bytes())
+                : (double) sizes().values() * precision.bytes();
+        String type = isAdapted() ? "float32, and a copy to compute with" : type();
+        return new MemoryPart(when, Owner.PROCESS, what, bytes, type + remark).on(device);
+    }
+
+    /** Returns the frozen base, which a process holds once. */
+    private List<MemoryPart> frozen() {
+        String format = sizes().quantized().values() > 0 ? "NF4" : isMapped() ? "memory-mapped" : type();
+        return List.of(
+                shared(When.ALWAYS, "base model, linear layers", linearBytes(), format)
+                        .on(offload == Offload.BASE ? Device.CPU : device),
+                shared(
+                                When.ALWAYS,
+                                "base model, other weights",
+                                (double) (sizes().values() - sizes().linear().values()) * precision.bytes(),
+                                type())
+                        .on(device));
+    }
+
+    /** Returns the copy that a CPU decodes with. That of a frozen base outlives generation, and omits NF4 matrices. */
+    MemoryPart decodingCopy(When when, DecodingPrecision type) {
+        double values = (double) sizes().decoding(precision).reorderedWeights() / precision.bytes()
+                - sizes().quantized().values();
+        int bytes =
+                (isAdapted() ? type.forLora() : type) == DecodingPrecision.FLOAT16 ? Short.BYTES : precision.bytes();
+        return shared(
+                when,
+                "weights packed for decoding, %d bits".formatted(Byte.SIZE * bytes),
+                device.isGpu() ? 0 : Math.max(0, values) * bytes,
+                "");
+    }
+
+    /** Bounds the bytes of the frozen matrices that a lane has dequantized, converted or uploaded at once. */
+    double expanded(Activations activations) {
+        boolean isUploaded = device.isGpu() && offload == Offload.BASE;
+        ModelSizes.Matrices matrices = isUploaded || isMapped() ? sizes().linear() : sizes().quantized();
+        // On the general path, autograd keeps each matrix that it has multiplied with.
+        double values = activations == Activations.KEPT && !isTuned() ? matrices.values() : matrices.layer();
+        // A layer is uploaded before the previous one is released.
+        double uploaded = isUploaded ? 2 * linearBytes() * matrices.layer() / matrices.values() : 0;
+        double temporary = device.isGpu() && sizes().quantized().values() > 0 ? NF4_GPU_TEMPORARY_BYTES : 0;
+        return values * precision.bytes() + uploaded + temporary;
+    }
+
+    private double linearBytes() {
+        double quantized = sizes().quantized().values();
+        int width = isMapped() ? base.mappedBytes().orElseThrow() : precision.bytes();
+        return quantized * NF4_BYTES + (sizes().linear().values() - quantized) * width;
+    }
+
+    /** As in FrozenLoader: whether unquantized linear layers stay in their file's type. */
+    private boolean isMapped() {
+        return (offload == Offload.BASE || (isTuned() && !device.isGpu()))
+                && base.mappedBytes().orElse(Integer.MAX_VALUE) <= precision.bytes();
+    }
+
+    private boolean isTuned() {
+        return spec().shape() instanceof DecoderShape;
+    }
+
+    private MemoryPart shared(When when, String what, double bytes, String remark) {
+        return new MemoryPart(when, Owner.PROCESS, what, bytes, remark)
+                .sharedAs(List.of(base.identity(), spec().quantization(), precision, offload == Offload.BASE)
+                        .toString());
+    }
+
+    private ModelSizes sizes() {
+        return base.sizes();
+    }
+
+    private String type() {
+        boolean mayWiden = precision == Precision.BFLOAT16 && !device.isGpu();
+        return Records.kebab(precision.name()) + (mayWiden ? ", or float32 on CPUs without support for it" : "");
+    }
+
+    private ModelSpec spec() {
+        return base.spec();
+    }
+}

@@ -1,0 +1,48 @@
+package org.waggle.driver.run;
+
+import java.util.Optional;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.failure.Secrets;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.MemoryReport;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.state.StateHolding;
+
+/**
+ * Where a run keeps what, as decided each time that it starts or resumes.
+ *
+ * @param recipe with {@code engine.offload} resolved
+ * @param placed empty if its models could not be read
+ */
+record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
+    /**
+     * Checks the executors' memory, and prints any shortage.
+     *
+     * @throws RunException if the weights do not fit the GPU
+     */
+    static RunPlacement of(JavaSparkContext spark, Recipe recipe, Screen screen) {
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        RunMemory memory;
+        try {
+            memory = RunMemory.of(recipe, storage);
+        } catch (RunException e) {
+            // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
+            screen.say("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
+            return new RunPlacement(recipe, Optional.empty());
+        }
+        PlacedRun placed = PlacedRun.on(spark, memory);
+        new MemoryCheck(placed).requireGpu();
+        new MemoryReport(placed).atStart().forEach(screen::say);
+        return new RunPlacement(placed.recipe(), Optional.of(placed));
+    }
+
+    /** Returns the holder of one session's training state. */
+    StateHolding holding(JavaSparkContext spark) {
+        return placed.map(run -> run.holding(spark))
+                .orElseGet(() -> StateHolding.inMemory(spark, recipe.engine().gradientTransport()));
+    }
+}

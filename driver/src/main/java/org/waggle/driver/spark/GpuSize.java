@@ -1,0 +1,60 @@
+package org.waggle.driver.spark;
+
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import org.apache.spark.SparkConf;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.natives.CudaDriver;
+
+/** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */
+public final class GpuSize {
+    /** The setting that states it, for a driver that cannot see the GPU or a run that may use only part of it. */
+    public static final String SETTING = "spark.waggle.gpuMemory";
+
+    /** What an 80 GB A100 or H100 reports. */
+    private static final long ASSUMED = 79L << 30;
+
+    private static final Pattern SIZE = Pattern.compile("(?i)[1-9]\\d{0,6}[mg]b?");
+
+    private GpuSize() {}
+
+    /** Returns the size by the settings alone, without asking an executor. */
+    public static long promised(SparkConf conf) {
+        String asked = conf.get(TaskGpus.ASKED, "");
+        if (asked.equals(Libtorch.NO_GPU)) {
+            return 0;
+        }
+        if (SparkSessions.isOneProcess(conf)) {
+            return stated(conf).orElseGet(() -> of(Libtorch.gpu(asked)));
+        }
+        return TaskGpus.each(conf) == 0 ? 0 : stated(conf).orElse(ASSUMED);
+    }
+
+    /** Returns whether {@link #promised} is only an assumption. */
+    public static boolean isAssumed(SparkConf conf) {
+        return !SparkSessions.isOneProcess(conf) && stated(conf).isEmpty() && promised(conf) > 0;
+    }
+
+    /** Returns how much of a GPU of so many bytes the run may use. */
+    public static long allowed(SparkConf conf, long bytes) {
+        return Math.min(bytes, stated(conf).orElse(bytes));
+    }
+
+    /** Returns the size of a GPU of this machine. */
+    public static long of(OptionalInt gpu) {
+        return gpu.isPresent() ? CudaDriver.gpus().get(gpu.getAsInt()).bytes() : 0;
+    }
+
+    private static OptionalLong stated(SparkConf conf) {
+        if (!conf.contains(SETTING)) {
+            return OptionalLong.empty();
+        }
+        if (!SIZE.matcher(conf.get(SETTING)).matches()) {
+            throw RunException.input(
+                    "Invalid %s: %s (must be a size such as 24g or 22500m)", SETTING, conf.get(SETTING));
+        }
+        return OptionalLong.of(conf.getSizeAsBytes(SETTING));
+    }
+}

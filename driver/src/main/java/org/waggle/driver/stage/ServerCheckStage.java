@@ -1,0 +1,48 @@
+package org.waggle.driver.stage;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.state.NodeModels;
+import org.waggle.driver.state.Policies;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.vllm.Probe;
+import org.waggle.executor.vllm.QuantizationProbe;
+
+/** Verifies the vLLM servers before the first step of a run that evaluates on them or has a quantized base. */
+record ServerCheckStage(RunContext context) {
+    void run(Policies policies) {
+        ModelSpec spec = context.specs().get(0);
+        boolean isQuantized = spec.quantization() != Quantization.NONE;
+        if (context.servers().isEmpty() || !(isQuantized || new HeldOutSampling(context).usesServers())) {
+            return;
+        }
+        context.describe("check the vLLM servers");
+        PublishStage publish = new PublishStage(context);
+        if (isQuantized) {
+            probe(policies, publish.probePrompt()).ifPresent(context.servers().orElseThrow()::require);
+        }
+        publish.serve(policies);
+    }
+
+    private Optional<QuantizationProbe> probe(Policies policies, int[] prompt) {
+        PolicyGather gather = PolicyGather.of(context, policies);
+        return Transfers.collect(context.spark()
+                        .parallelize(List.of(0), 1)
+                        .flatMap(task -> probeHere(gather, prompt).stream().iterator()))
+                .stream()
+                .findFirst();
+    }
+
+    /** The original comes first, so that it has left the device when the trainer's base is loaded. */
+    private static Optional<QuantizationProbe> probeHere(PolicyGather gather, int[] prompt) {
+        NodeModels nodes = gather.nodes().value();
+        ComputeSettings settings = ComputeSettings.of(gather.engine(), TaskGpus.ofTask());
+        return QuantizationProbe.ofOriginal(nodes.specs().get(0), nodes.bases().get(0), settings, prompt)
+                .map(original ->
+                        new QuantizationProbe(gather.useBase(0, base -> Probe.of(base.policy(), prompt)), original));
+    }
+}

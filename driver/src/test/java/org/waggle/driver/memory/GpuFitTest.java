@@ -1,0 +1,167 @@
+package org.waggle.driver.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.waggle.driver.memory.LargeModels.LORA;
+import static org.waggle.driver.memory.LargeModels.NF4;
+import static org.waggle.driver.memory.LargeModels.STORAGE;
+import static org.waggle.driver.memory.LargeModels.VLLM;
+import static org.waggle.driver.memory.LargeModels.cluster;
+import static org.waggle.driver.memory.LargeModels.fits;
+import static org.waggle.driver.memory.LargeModels.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.spark.GpuSize;
+
+class GpuFitTest {
+    private static final long GIB = 1L << 30;
+
+    private final LargeModels models;
+
+    GpuFitTest(@TempDir Path root) {
+        models = new LargeModels(root);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none,none", "lora,none", "none,maze", "lora,maze"})
+    void qwen3With8BFits80GbByDefaultWithAsManySlotsAsPossible(String adapter, String environment) throws IOException {
+        String[] settings = {"models.policy.adapter=" + adapter, "environment=" + environment};
+        RunMemory run = RunMemory.of(models.recipe("qwen3-8b", local(79), settings), STORAGE);
+        int slots = run.engine().slots();
+
+        assertThat(fits(PlacedRun.promised(run, local(79)))).isTrue();
+        assertThat(slots == 256 || !fits(PlacedRun.promised(run.withEngine("slots", slots + 4), local(79))))
+                .isTrue();
+        // 16.4 GB of weights, and 147,456 bytes for each cached token.
+        assertThat(16.4e9 + 147_456.0 * slots * (environment.equals("none") ? 1536 : 2560))
+                .isBetween(60.0 * GIB, 0.9 * 79 * GIB);
+    }
+
+    @Test
+    void slotsFollowTheGroupsOfALane() throws IOException {
+        Recipe recipe = models.recipe("qwen3-8b", cluster(8), "evaluators={}", "phases=[{type: grpo, problems: 33}]");
+
+        assertThat(recipe.engine().slots()).isEqualTo(5 * 8);
+    }
+
+    @Test
+    void aNewRunOnAClusterFitsTheGpuThatAnExecutorReports() throws IOException {
+        Recipe asked = models.recipe("qwen3-0.6b", new RunSurroundings(STORAGE, cluster(1), () -> 22 * GIB));
+
+        assertThat(asked.engine().slots())
+                .isLessThan(256)
+                .isEqualTo(models.recipe("qwen3-0.6b", local(22)).engine().slots());
+    }
+
+    @Test
+    void givenSettingsAndThoseOfCpusAreKept() throws IOException {
+        EngineRecipe given = models.recipe("qwen3-8b", local(22), "engine={slots: 256, micro-batch-tokens: 8192}")
+                .engine();
+        EngineRecipe cpu = models.recipe("qwen3-8b", local(0)).engine();
+
+        assertThat(List.of(given.slots(), given.microBatchTokens(), cpu.slots(), cpu.microBatchTokens()))
+                .containsExactly(256, 8192, 64, 1024);
+    }
+
+    @Test
+    void onAnotherGpuAResolvedRecipeChangesOnlyItsOffloading() throws IOException {
+        Recipe stored = models.recipe(
+                "qwen2.5-32b",
+                local(79),
+                LORA,
+                NF4,
+                "evaluators={}",
+                "phases=[{type: sft}]",
+                "task.columns={prompt: question, completion: answer}");
+        RunMemory run = RunMemory.of(stored, STORAGE);
+
+        assertThat(stored.engine().offload()).isEqualTo(Offload.AUTO);
+        Map.of(79, Offload.NONE, 44, Offload.ACTIVATIONS, 24, Offload.BASE)
+                .forEach((size, offload) -> assertThat(
+                                PlacedRun.promised(run, local(size)).recipe())
+                        .isEqualTo(run.withEngine("offload", offload).recipe()));
+    }
+
+    @Test
+    void theStateStaysOnTheGpuIfATenthRemainsFree() throws IOException {
+        RunMemory run = RunMemory.of(models.recipe("qwen3-0.6b", local(79), "engine.lanes=3"), STORAGE);
+        long size = (long) ((run.need(Device.GPU).gpuBytes(3) + 12.0 * 596_049_920) / 0.9);
+
+        assertThat(new PlacedRun(run, local(999), 1, Hardware.here(size + 2)).device())
+                .isEqualTo(Device.GPU_WITH_STATE);
+        assertThat(new PlacedRun(run, local(999), 1, Hardware.here(size - 2)).device())
+                .isEqualTo(Device.GPU);
+    }
+
+    @Test
+    void impossibleSettingsAreRefused() throws IOException {
+        assertThatThrownBy(() -> models.recipe(
+                        "qwen3-0.6b", local(0), "engine={offload: activations, gradient-checkpointing: false}"))
+                .hasMessageContaining("activations (requires gradient-checkpointing: true)");
+        assertThat(OffloadSupport.objection(models.recipe("qwen3-0.6b", local(0), VLLM, "engine.offload=base"), STORAGE)
+                        .orElseThrow()
+                        .what())
+                .contains("all weights of policy are trained");
+        assertThatThrownBy(() -> GpuSize.promised(cluster(1).set(GpuSize.SETTING, "24")))
+                .hasMessage("Invalid spark.waggle.gpuMemory: 24 (must be a size such as 24g or 22500m)");
+    }
+
+    @Test
+    void theManualSaysWhatThePlannerChooses() throws IOException {
+        StringBuilder table = new StringBuilder();
+        for (String model : List.of("Qwen3-0.6B", "Qwen3-8B", "Qwen2.5-32B", "Llama3-70B")) {
+            if (model.startsWith("Qwen3")) {
+                table.append(row(model, "Full"));
+            }
+            if (!model.equals("Qwen3-0.6B")) {
+                table.append(row(model, "LoRA", LORA)).append(row(model, "QLoRA", LORA, NF4));
+            }
+        }
+        assertThat(Files.readString(Path.of("../docs/gpu.md")))
+                .withFailMessage("docs/gpu.md must have these rows:%n%s", table)
+                .contains(table);
+    }
+
+    private String row(String model, String training, String... settings) throws IOException {
+        String shape = model.toLowerCase(Locale.ROOT);
+        String[] served = Stream.concat(Stream.of(settings), Stream.of(VLLM)).toArray(String[]::new);
+        List<String> cells = new ArrayList<>(List.of(model, training));
+        for (int size : List.of(22, 44, 79)) {
+            PlacedRun run = models.placed(shape, local(size), settings);
+            cells.add(cell(fits(run) ? run : models.placed(shape, local(size), served)));
+        }
+        cells.add(host(models.placed(shape, local(0), settings)));
+        return "| %s |\n".formatted(String.join(" | ", cells));
+    }
+
+    private static String cell(PlacedRun run) {
+        EngineRecipe engine = run.recipe().engine();
+        String generation = engine.offload() == Offload.BASE ? "vLLM" : engine.slots() + " slots";
+        String tokens = engine.microBatchTokens() == 8192 ? "" : ", %d tokens".formatted(engine.microBatchTokens());
+        String offload = engine.offload() == Offload.NONE
+                ? ""
+                : ", `%s`".formatted(Records.kebab(engine.offload().name()));
+        return fits(run) ? "%s%s%s; %s".formatted(generation, tokens, offload, host(run)) : "No";
+    }
+
+    private static String host(PlacedRun run) {
+        return "%.0f GiB"
+                .formatted(Math.ceil((run.need().heapBytes(1) + run.need().offHeapBytes(1)) / GIB) + 1);
+    }
+}

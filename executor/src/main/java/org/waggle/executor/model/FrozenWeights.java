@@ -1,0 +1,35 @@
+package org.waggle.executor.model;
+
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.data.Precision;
+import org.waggle.common.weights.FileRegion;
+import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.policy.InitialWeights;
+
+/** A model's base weights, as the engine loads a frozen model from them. */
+public record FrozenWeights(InitialWeights weights) implements FrozenSource {
+
+    @Override
+    public Object identity() {
+        return weights.identity();
+    }
+
+    @Override
+    public WeightSource values(long from, long size, Precision precision) {
+        return new WeightPieces((first, length) -> weights.read(from + first, length), size, precision);
+    }
+
+    @Override
+    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+        return weights.quantized(parameter);
+    }
+
+    @Override
+    public Map<Long, FileRegion> regions() {
+        return weights.regions();
+    }
+}

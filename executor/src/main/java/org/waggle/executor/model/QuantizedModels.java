@@ -1,0 +1,80 @@
+package org.waggle.executor.model;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.ModelSpec;
+
+/** Decides which of a model's layers are held in NF4. */
+public final class QuantizedModels {
+    private QuantizedModels() {}
+
+    /**
+     * Returns a description with another quantization. NF4 applies to all linear layers but heads and routers, unless a
+     * bitsandbytes folder has already chosen some.
+     *
+     * @throws RunException for NF4 and a diffusion model
+     */
+    public static ModelSpec spec(ModelSpec spec, Quantization quantization) {
+        if (quantization == Quantization.AUTO || quantization == spec.quantization()) {
+            return spec;
+        }
+        if (spec.media().isPresent()) {
+            throw RunException.input(
+                    "Invalid quantization: nf4 (only language and reward models can be quantized, and %s generates %s; remove the setting)",
+                    spec.name(), spec.mediaType());
+        }
+        LoraTargets layers = LoraTargets.of(spec.shape());
+        return selecting(
+                spec,
+                parameter -> quantization == Quantization.NF4
+                        && parameter.isLinear()
+                        && !layers.isRouter(parameter.module()));
+    }
+
+    /** As {@link #spec}, for a model that was read from a folder. An adapter keeps its values. */
+    public static Model of(Model model, Quantization quantization) {
+        ModelSpec spec = spec(model.spec(), quantization);
+        if (spec.quantization() == model.spec().quantization()) {
+            return model;
+        }
+        StoredWeights stored = (StoredWeights) model.base();
+        Set<String> names =
+                names(stored.parameters(), matching(spec.shape().layout().parameters(), spec::isQuantized));
+        StoredWeights base = new StoredWeights(stored.hadoop(), stored.file(), stored.parameters(), names);
+        return new Model(spec, model.weights().equals(stored) ? base : model.weights(), base, model.hints());
+    }
+
+    /** Returns a full model whose layers are quantized where its files have them so. */
+    static Model asStored(ModelSpec spec, StoredWeights weights, List<String> hints) {
+        try (WeightFiles files = weights.open()) {
+            Predicate<Parameter> isPacked = matching(
+                    weights.parameters(),
+                    parameter -> parameter.isLinear() && PackedTensor.isPacked(files, parameter.name()));
+            StoredWeights base = new StoredWeights(
+                    weights.hadoop(), weights.file(), weights.parameters(), names(weights.parameters(), isPacked));
+            return new Model(selecting(spec, isPacked), base, base, hints);
+        }
+    }
+
+    private static ModelSpec selecting(ModelSpec spec, Predicate<Parameter> isQuantized) {
+        Set<String> names = names(spec.shape().layout().parameters(), isQuantized);
+        return new ModelSpec(spec.name(), spec.shape(), spec.files(), spec.prompts(), spec.adapter(), names);
+    }
+
+    /** Matches by offset, since a file may have other names for the parameters. */
+    private static Predicate<Parameter> matching(List<Parameter> parameters, Predicate<Parameter> test) {
+        Set<Long> offsets =
+                parameters.stream().filter(test).map(Parameter::offset).collect(Collectors.toSet());
+        return parameter -> offsets.contains(parameter.offset());
+    }
+
+    private static Set<String> names(List<Parameter> parameters, Predicate<Parameter> test) {
+        return parameters.stream().filter(test).map(Parameter::name).collect(Collectors.toSet());
+    }
+}

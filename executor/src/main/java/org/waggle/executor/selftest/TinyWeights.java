@@ -1,0 +1,88 @@
+package org.waggle.executor.selftest;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.waggle.common.data.BFloat16;
+import org.waggle.common.data.Precision;
+import org.waggle.common.data.Seed;
+import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.policy.InitialWeights;
+
+/**
+ * Fixed random weights. They are large enough that every layer affects the logits. Unless quantized, they are exact in
+ * bfloat16, so that precisions share a model.
+ */
+final class TinyWeights implements InitialWeights {
+    private static final long serialVersionUID = 1L;
+
+    private final float[] values;
+    private final TreeSet<String> quantized;
+
+    /** The parameters with these names are in NF4. */
+    TinyWeights(List<Parameter> parameters, Set<String> quantized) {
+        this.quantized = new TreeSet<>(quantized);
+        this.values =
+                new float[(int) parameters.stream().mapToLong(Parameter::size).sum()];
+        for (Parameter parameter : parameters) {
+            float[] own = quantized(parameter)
+                    .map(matrix -> dequantized(parameter, matrix))
+                    .orElseGet(() -> plain(parameter));
+            System.arraycopy(own, 0, values, (int) parameter.offset(), own.length);
+        }
+    }
+
+    @Override
+    public float[] read(long from, int length) {
+        return Arrays.copyOfRange(values, (int) from, (int) from + length);
+    }
+
+    @Override
+    public Optional<Nf4Matrix> quantized(Parameter parameter) {
+        if (!quantized.contains(parameter.name())) {
+            return Optional.empty();
+        }
+        int outputs = parameter.isTransposed() ? 1 : 0;
+        Nf4Matrix matrix = Nf4Matrix.allocate(
+                parameter.shape().get(outputs), parameter.shape().get(1 - outputs));
+        Seed seed = new Seed(0).at(parameter.name());
+        IntStream.range(0, matrix.codes().length)
+                .forEach(i -> matrix.codes()[i] = (byte) seed.at(i).bits());
+        IntStream.range(0, matrix.scales().length)
+                .forEach(i -> matrix.scales()[i] =
+                        (float) (0.1 + 0.1 * seed.at("scale").at(i).uniform()));
+        return Optional.of(matrix);
+    }
+
+    /** Returns all values, dequantized. */
+    WeightSource source(Precision precision) {
+        return new WeightPieces(this, values.length, precision);
+    }
+
+    private static float[] dequantized(Parameter parameter, Nf4Matrix matrix) {
+        float[] own = new float[(int) parameter.size()];
+        for (int i = 0; i < own.length; i++) {
+            own[parameter.isTransposed() ? (i % matrix.columns()) * matrix.rows() + i / matrix.columns() : i] =
+                    matrix.value(i);
+        }
+        return own;
+    }
+
+    private static float[] plain(Parameter parameter) {
+        Seed seed = new Seed(0).at(parameter.name());
+        boolean isNorm = !parameter.isMatrix() && parameter.name().endsWith("weight");
+        float[] own = new float[(int) parameter.size()];
+        IntStream.range(0, own.length)
+                .forEach(i ->
+                        own[i] = (float) ((isNorm ? 1 : 0) + 0.3 * (seed.at(i).uniform() - 0.5)));
+        short[] rounded = BFloat16.round(own, 0, own.length);
+        IntStream.range(0, own.length).forEach(i -> own[i] = BFloat16.widen(rounded[i]));
+        return own;
+    }
+}

@@ -1,0 +1,64 @@
+package org.waggle.executor.vllm;
+
+import java.io.Serializable;
+import java.util.Optional;
+import java.util.Set;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.FrozenWeights;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.QuantizedModels;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.OpenPolicy;
+
+/**
+ * One sequence under the base model, without an adapter. Quantization can move a large model's log-probabilities by
+ * less than any tolerance that allows for rounding, so this asks which of the two bases a server is closer to.
+ *
+ * @param quantized as the trainer holds the base
+ * @param original as its files have it
+ */
+public record QuantizationProbe(Probe quantized, Probe original) implements Serializable {
+    /** Keeps rounding alone from deciding. */
+    private static final double MARGIN = 2;
+
+    /**
+     * Scores a prompt under a quantized base's original weights, which are mapped and used one layer at a time.
+     *
+     * @return nothing if the files are themselves quantized, or would have to be read into memory
+     */
+    public static Optional<Probe> ofOriginal(
+            ModelSpec spec, InitialWeights base, ComputeSettings settings, int[] prompt) {
+        Model original = QuantizedModels.of(new Model(spec, base, base), Quantization.NONE);
+        Set<Long> mapped = original.base().regions().keySet();
+        if (!spec.shape().layout().parameters().stream()
+                .filter(spec::isQuantized)
+                .map(Parameter::offset)
+                .allMatch(mapped::contains)) {
+            return Optional.empty();
+        }
+        // In float32, files of any type stay mapped.
+        ComputeSettings streamed = new ComputeSettings(
+                settings.gpu(),
+                settings.threads(),
+                settings.threads(),
+                settings.headChunkTokens(),
+                Activations.RECOMPUTED,
+                Precision.FLOAT32,
+                settings.decodingWeights(),
+                Offload.BASE);
+        try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
+            return Optional.of(Probe.of(open.policy(), prompt));
+        }
+    }
+
+    /** Returns whether a server's log-probabilities are clearly closer to the original's. */
+    boolean isOriginal(float[] served) {
+        return MARGIN * original.distance(served) < quantized.distance(served);
+    }
+}

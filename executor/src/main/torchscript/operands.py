@@ -1,0 +1,108 @@
+"""Assembles a Matrix from the tensors that Java passes beside a model's weights (PolicyTensors).
+
+A call with gradients can take only tensors, so they come in one dictionary, `extras`. NAME is a module on the general
+path, and an index among the weights on the tuned path.
+
+    dtype             empty, of the dtype and device to compute in
+    levels            see Nf4
+    lora, offload     present for a LoRA policy and its base; present if checkpointed inputs move to the host
+    NAME.a, NAME.b    see Factors
+    NAME.0, NAME.1    the values of a matrix's parts, if its weight is empty
+    NAME.0.scales     of a part in NF4, with NAME.0.size: its rows and columns
+"""
+
+from typing import Dict, List, NamedTuple, Optional
+
+import torch
+import torch.nn.functional as F
+from torch import Tensor
+
+from fbgemm import pack_float16, suits_float16
+from matrix import Factors, Matrix, expanded, plain
+from onednn import reordered
+from stored import Nf4, Stored
+
+
+class Operands(NamedTuple):
+    extras: Dict[str, Tensor]
+    copies: Dict[str, Matrix]  # see add_copies(); empty unless a CPU decodes
+
+
+def without_copies(extras: Dict[str, Tensor]) -> Operands:
+    copies: Dict[str, Matrix] = {}
+    return Operands(extras, copies)
+
+
+def with_scratch(extras: Dict[str, Tensor]) -> Operands:
+    """For one call in which autograd keeps no matrix: a CPU expands them all into the same memory.
+
+    glibc does not reuse a freed aligned block for another of the same size, so each layer would leave a hole in the heap.
+    """
+    own, like = extras.copy(), extras.get("dtype")
+    if like is not None and not like.is_cuda:
+        own["scratch"] = like.new_empty([0])
+    return without_copies(own)
+
+
+def no_operands() -> Operands:
+    extras: Dict[str, Tensor] = {}
+    return without_copies(extras)
+
+
+def for_decoding(extras: Dict[str, Tensor], copies: Dict[str, Matrix]) -> Operands:
+    """Where the base has copies, the adapter gets exact ones in oneDNN's layout."""
+    own = extras.copy()
+    for name, a in extras.items():
+        if len(copies) > 0 and name.endswith(".a"):
+            # With AVX2, oneDNN rounds a product with fewer outputs differently above 16 rows.
+            padding = max(0, 32 - a.size(0)) if a.dtype == torch.float32 else 0
+            own[name] = reordered(F.pad(a, [0, 0, 0, padding]))
+            own[name[:-1] + "b"] = reordered(F.pad(extras[name[:-1] + "b"], [0, padding]))
+    return Operands(own, copies)
+
+
+def matrix_of(operands: Operands, name: str, weight: Tensor, transposed: bool) -> Matrix:
+    """transposed: the weight and any part that is not quantized are [inputs, outputs]."""
+    extras = operands.extras
+    lora: Optional[Factors] = None
+    if name + ".a" in extras:
+        lora = Factors(extras[name + ".a"], extras[name + ".b"])
+    late_bias = "lora" in extras and weight.dtype == torch.bfloat16
+    parts: List[Stored] = []
+    if name in operands.copies:
+        copy = operands.copies[name]
+        return Matrix(copy.weight, parts, lora, late_bias, False, copy.half, None)
+    while name + "." + str(len(parts)) in extras:
+        parts.append(part_of(extras, name + "." + str(len(parts)), transposed))
+    blockwise = len(parts) > 0 and len(operands.copies) > 0
+    return Matrix(weight.t() if transposed else weight, parts, lora, late_bias, blockwise, None, extras.get("scratch"))
+
+
+def part_of(extras: Dict[str, Tensor], key: str, transposed: bool) -> Stored:
+    if key + ".scales" in extras:
+        size: List[int] = extras[key + ".size"].tolist()
+        return Stored(extras[key], Nf4(extras[key + ".scales"], extras["levels"]), size[0], size[1])
+    values = extras[key].t() if transposed else extras[key]
+    return Stored(values, None, values.size(0), values.size(1))
+
+
+def add_copies(
+    copies: Dict[str, Matrix], weights: Dict[str, Tensor], extras: Dict[str, Tensor], transposed: bool, float16: bool
+) -> None:
+    """Adds each matrix in the layout that a CPU decodes fastest. NF4 gets no copy, which would undo its saving."""
+    operands = with_scratch(extras)
+    for name, weight in weights.items():
+        w = matrix_of(operands, name, weight, transposed)
+        if all([part.nf4 is None for part in w.parts]):
+            whole = expanded(w).contiguous()
+            copies[name] = decoding_copy(whole, float16)
+            if copies[name].weight is whole:
+                # Without oneDNN, the copy keeps the scratch.
+                operands = with_scratch(extras)
+
+
+def decoding_copy(weight: Tensor, float16: bool) -> Matrix:
+    if float16 and suits_float16(weight):
+        parts: List[Stored] = []
+        return Matrix(weight.new_empty([0, weight.size(1)]), parts, None, False, False, pack_float16(weight), None)
+    return plain(reordered(weight))

@@ -1,0 +1,15 @@
+# A LoRA step so small that the weights decide its memory. against_trl.py runs it beside TRL.
+models:
+  policy: {path: HuggingFaceTB/SmolLM2-360M-Instruct, prompts: plain, adapter: {type: lora, rank: 16, alpha: 32}}
+task: {type: addition, prompt: "The sum of {a} and {b} is"}
+rewards: random
+evaluators: {}
+engine: {lanes: 1, threads-per-lane: 1, rollout-lanes: 1, threads-per-rollout-lane: 1, slots: 4, gradient-checkpointing: false}
+phases:
+  - type: grpo
+    steps: 2
+    problems: 1
+    allocator: 4
+    selector: all
+    sampler: {settings: {min-tokens: 8, max-tokens: 8}}
+    evaluate-every: 0
