@@ -15,6 +15,9 @@ import torch
 from torch import Tensor
 from torch.jit._script import script  # PyTorch 2.16 no longer exports it from torch.jit
 
+# The compiler needs the class that fbgemm.py's annotations stand for. In Java, ScriptLinker substitutes it.
+torch.ScriptObject = torch.classes.quantized.LinearPackedParamsBase
+
 import engine  # before the script's own files
 import api
 import decoding
