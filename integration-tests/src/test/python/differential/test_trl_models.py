@@ -1,0 +1,122 @@
+"""A model or tokenizer object stands for its files, or for a copy that has the script's changes."""
+
+import shutil
+
+import pytest
+import torch
+from peft import AutoPeftModelForCausalLM, IA3Config, LoraConfig, get_peft_model, prepare_model_for_kbit_training
+from transformers import AutoModelForCausalLM, AutoModelForSequenceClassification, AutoTokenizer, BitsAndBytesConfig
+from waggle import Error
+from waggle.trl._models import source
+
+from support.tool_models import TINY
+
+IDS = torch.tensor([[5, 9, 7, 11]])
+NF4 = BitsAndBytesConfig(load_in_4bit=True, bnb_4bit_quant_type="nf4", bnb_4bit_use_double_quant=True)
+
+
+def load(folder=TINY, **options):
+    return AutoModelForCausalLM.from_pretrained(folder, **options)
+
+
+@pytest.mark.parametrize("options", [{}, {"dtype": torch.bfloat16, "use_cache": False}, {"quantization_config": NF4}])
+def test_unchanged_objects_stand_for_their_folder(options, tmp_path):
+    model, tokenizer = load(**options), AutoTokenizer.from_pretrained(TINY)
+    tokenizer("a b c", truncation=True, max_length=2)
+    if "quantization_config" in options:
+        model = prepare_model_for_kbit_training(model)
+
+    assert source(model, tokenizer, tmp_path).path == str(TINY)
+    assert not any(tmp_path.iterdir())
+
+
+def test_a_hub_model_is_pinned_to_its_cached_commit(tmp_path, monkeypatch):
+    cached, commit = tmp_path / "models--some--tiny", "a" * 40
+    shutil.copytree(TINY, cached / "snapshots" / commit)
+    (cached / "refs").mkdir()
+    (cached / "refs/main").write_text(commit)
+    monkeypatch.setattr("huggingface_hub.constants.HF_HUB_CACHE", str(tmp_path))
+
+    assert source(load("some/tiny", local_files_only=True), None, tmp_path).path == f"some/tiny@{commit}"
+
+
+def drop_a_layer(model):
+    del model.model.layers[-1]
+    model.config.num_hidden_layers -= 1
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda model: model.model.layers[0].mlp.up_proj.weight.data[3, 4].add_(0.5),
+        lambda model: model.resize_token_embeddings(model.config.vocab_size + 8, mean_resizing=False),
+        lambda model: get_peft_model(model, LoraConfig(init_lora_weights=False)).merge_and_unload(),
+        drop_a_layer,
+    ],
+)
+def test_a_changed_model_is_saved_once(change, tmp_path):
+    model = load()
+    change(model)
+
+    found = source(model, None, tmp_path)
+
+    assert load(found.path)(IDS).logits.equal(model(IDS).logits)
+    assert found.original is None
+    assert source(model, None, tmp_path).path == found.path
+    assert len(list(tmp_path.iterdir())) == 1
+
+
+def test_a_changed_tokenizer_is_saved_with_the_named_model(tmp_path):
+    tokenizer = AutoTokenizer.from_pretrained(TINY)
+    tokenizer.chat_template = "{{ messages[0].content }}!"
+
+    found = source(TINY, tokenizer, tmp_path)
+
+    assert AutoTokenizer.from_pretrained(found.path).chat_template == tokenizer.chat_template
+    assert load(found.path)(IDS).logits.equal(load()(IDS).logits)
+    assert found.original == str(TINY)
+
+
+def test_a_new_classification_head_is_kept(tmp_path):
+    model = AutoModelForSequenceClassification.from_pretrained(TINY, num_labels=1)
+
+    found = source(model, None, tmp_path)
+
+    assert AutoModelForSequenceClassification.from_pretrained(found.path).score.weight.equal(model.score.weight)
+    assert found.original == str(TINY)
+
+
+@pytest.mark.parametrize(("name", "shift"), [("default", 0), ("other", 0.5)])
+def test_a_peft_model_keeps_its_adapter_and_base(name, shift, tmp_path):
+    base = load(dtype=torch.float32)
+    base.model.norm.weight.data += shift
+    model = get_peft_model(base, LoraConfig(init_lora_weights=False, task_type="CAUSAL_LM"), adapter_name=name)
+
+    found = source(model, None, tmp_path)
+
+    assert AutoPeftModelForCausalLM.from_pretrained(found.path, dtype=torch.float32)(IDS).logits.equal(model(IDS).logits)
+    assert len(list(tmp_path.iterdir())) == (2 if shift else 1)
+    assert found.frozen == ()
+
+
+def test_what_files_cannot_express_is_refused(tmp_path):
+    class Doubled(torch.nn.Module):
+        def forward(self, x):
+            return 2 * x
+
+    custom, unfrozen, merged = load(), get_peft_model(load(), LoraConfig()), get_peft_model(load(), LoraConfig())
+    custom.model.norm = Doubled()
+    unfrozen.get_input_embeddings().requires_grad_(True)
+    merged.merge_adapter()
+
+    for model, message in [
+        (custom, "model.norm is a Doubled with a forward pass of its own"),
+        (unfrozen, "embed_tokens.weight is trainable beside the adapter"),
+        (merged, "one active LoRA adapter, unmerged"),
+        (get_peft_model(load(), IA3Config()), "one active LoRA adapter"),
+        (get_peft_model(load(), LoraConfig()).get_base_model(), "LoRA layers but is no PeftModel"),
+        (load().to("meta"), "offloaded or not loaded"),
+        (Doubled(), "must be a Hub id"),
+    ]:
+        with pytest.raises(Error, match=message):
+            source(model, None, tmp_path)

@@ -1,0 +1,71 @@
+"""Writes the model card of a saved model."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from pathlib import Path
+
+from huggingface_hub import ModelCardData
+
+from waggle._params import may_be_hub_id
+
+_CARD = """---
+{metadata}
+---
+
+# {name}
+
+{kind} trained{base}{data} with Waggle, by the method `{method}`.
+
+## Usage
+
+```python
+from transformers import pipeline
+
+pipe = pipeline({task!r}, model={name!r})
+```
+"""
+
+
+def write(
+    folder: str,
+    *,
+    name: str,
+    base_model: str,
+    method: str,
+    dataset_name: str | None = None,
+    tags: str | Sequence[str] | None = None,
+    license: str | None = None,
+) -> None:
+    """Writes README.md beside a saved model. The Hub accepts only its own ids in metadata, so local paths are left out.
+
+    Args:
+        name: The model's Hub id or folder name.
+        method: Waggle's name of the method, such as "sft" or "reward-model".
+    """
+    is_adapter = Path(folder, "adapter_config.json").exists()
+    base, dataset = _hub_id(base_model), _hub_id(dataset_name)
+    task = "text-classification" if method == "reward-model" else "text-generation"
+    metadata = ModelCardData(
+        base_model=base,
+        datasets=[dataset] if dataset else None,
+        library_name="peft" if is_adapter else "transformers",
+        license=license,
+        pipeline_tag=task,
+        tags=["waggle", method, *([tags] if isinstance(tags, str) else tags or [])],
+    )
+    card = _CARD.format(
+        metadata=metadata.to_yaml(),
+        name=name,
+        kind="A LoRA adapter" if is_adapter else "A model",
+        base=f" from [{base}](https://huggingface.co/{base})" if base else "",
+        data=f" on [{dataset}](https://huggingface.co/datasets/{dataset})" if dataset else "",
+        method=method,
+        task=task,
+    )
+    Path(folder, "README.md").write_text(card, encoding="utf-8")
+
+
+def _hub_id(name: str | None) -> str | None:
+    return name.partition("@")[0] if name and may_be_hub_id(name) and not os.path.exists(name) else None

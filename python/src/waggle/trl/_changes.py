@@ -1,0 +1,97 @@
+"""Tells whether a transformers object still equals the files that it was loaded from.
+
+Objects keep no record of edits, so their contents are compared. Whatever cannot be compared counts as changed.
+"""
+
+from __future__ import annotations
+
+import json
+from contextlib import ExitStack
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+# How a model is loaded and run in PyTorch, which says nothing about what it computes.
+_RUNTIME_KEYS = {"architectures", "dtype", "quantization_config", "torch_dtype", "transformers_version", "use_cache"}
+
+
+def base_tensors(model: Any) -> dict[str, Any]:
+    """Returns a model's state dict as it would be without PEFT's layers."""
+    return {
+        name.replace(".base_layer.", ".").replace(".original_module.", "."): tensor
+        for name, tensor in model.state_dict(keep_vars=True).items()
+        if ".lora_" not in name and ".modules_to_save." not in name
+    }
+
+
+def changed_weights(model: Any, folder: Path) -> list[str]:
+    """Returns the names of the tensors that the folder lacks or that differ from its own, reading one at a time."""
+    prefix = model.base_model_prefix + "."
+    # bitsandbytes lists a weight's scales below its name; they are compared with the weight.
+    tensors = {name: tensor for name, tensor in base_tensors(model).items() if ".weight." not in name}
+    with ExitStack() as stack:
+        files = [stack.enter_context(import_module("safetensors").safe_open(path, "pt")) for path in _weight_files(folder)]
+        stored = {key.removeprefix(prefix): (file, key) for file in files for key in file.keys()}  # noqa: SIM118 (no dict)
+        # Tied weights are one object, which is stored under one of its names.
+        equal = set()
+        for name, tensor in tensors.items():
+            file, key = stored.get(name.removeprefix(prefix), (None, ""))
+            if file is not None and _equals(tensor, file.get_tensor(key)):
+                equal.add(id(tensor))
+    return [name for name, tensor in tensors.items() if id(tensor) not in equal]
+
+
+def _weight_files(folder: Path) -> list[Path]:
+    single, index = folder / "model.safetensors", folder / "model.safetensors.index.json"
+    if single.exists():
+        return [single]
+    shards = set(json.loads(index.read_bytes())["weight_map"].values()) if index.exists() else set()
+    return [folder / shard for shard in sorted(shards) if (folder / shard).exists()]
+
+
+def _equals(tensor: Any, stored: Any) -> bool:
+    state = getattr(tensor, "quant_state", None)
+    if state is None or not stored.is_floating_point():
+        # prepare_model_for_kbit_training casts to float32 what may have been loaded in 16 bits.
+        casts = (stored.clone, stored.bfloat16, stored.half)
+        return any(tensor.data.equal(cast().to(tensor.data)) for cast in casts)
+    bnb = import_module("bitsandbytes.functional")
+    quantized = bnb.quantize_4bit(
+        stored.to(tensor.device, state.dtype),
+        blocksize=state.blocksize,
+        compress_statistics=state.nested,
+        quant_type=state.quant_type,
+    )
+    return bool(bnb.dequantize_4bit(*quantized).equal(bnb.dequantize_4bit(tensor.data, state)))
+
+
+def changed_settings(model: Any, folder: Path) -> list[str]:
+    """Returns the keys of the model's configuration and generation configuration that differ from the folder's."""
+    configs = [model.config]
+    if model.can_generate() and (folder / "generation_config.json").exists():
+        configs.append(model.generation_config)
+    changed = set()
+    for config in configs:
+        own, stored = _settings(config.to_dict()), _settings(type(config).from_pretrained(folder).to_dict())
+        changed |= {key for key in own | stored if own.get(key) != stored.get(key)}
+    return sorted(changed)
+
+
+def _settings(config: dict[Any, Any]) -> dict[Any, Any]:
+    return {
+        key: _settings(value) if isinstance(value, dict) else value
+        for key, value in config.items()
+        if key not in _RUNTIME_KEYS and not str(key).startswith("_")
+    }
+
+
+def is_same_tokenizer(one: Any, other: Any) -> bool:
+    """Compares the rules, special tokens and chat templates of two tokenizers."""
+    return all(read(one) == read(other) for read in (lambda t: (t.special_tokens_map, t.chat_template), _rules))
+
+
+def _rules(tokenizer: Any) -> object:
+    if not tokenizer.is_fast:
+        return tokenizer.get_vocab()
+    # Each call leaves its own padding and truncation behind.
+    return json.loads(tokenizer.backend_tokenizer.to_str()) | {"padding": None, "truncation": None}

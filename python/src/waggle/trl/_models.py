@@ -1,0 +1,233 @@
+"""Finds the files that a model or tokenizer object stands for, and saves one that was changed in memory."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import shutil
+import tempfile
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+from huggingface_hub import snapshot_download, try_to_load_from_cache
+
+from waggle._params import may_be_hub_id
+from waggle.errors import Error
+from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
+
+_ADAPTER_CONFIG = "adapter_config.json"
+_WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
+_SETTINGS_FILES = ["config.json", "generation_config.json", _ADAPTER_CONFIG, "model.safetensors.index.json", "waggle_*"]
+# An adapter brings its own head and tokenizer, so it still fits a base that differs in these.
+_HEADS = ("score.", "classifier.")
+_HEAD_AND_TOKEN_KEYS = {"bos_token_id", "eos_token_id", "id2label", "label2id", "pad_token_id", "problem_type"}
+
+
+@dataclass(frozen=True)
+class Source:
+    """A model as the engine can read it.
+
+    Attributes:
+        path: A Hub id or a folder; an adapter's folder for a PeftModel.
+        name: The Hub id or folder that the model was loaded from.
+        dtype: Of a model object, such as "bfloat16".
+        quantization_config: What a model object was loaded with.
+        adapter: The configuration of a PeftModel.
+        frozen: The parameters that the script froze; of a PeftModel, those of its adapter.
+        original: The Hub id or folder that a trained adapter can name as its base, in place of a saved copy.
+    """
+
+    path: str
+    name: str
+    dtype: str | None = None
+    quantization_config: Any | None = None
+    adapter: Any | None = None
+    frozen: tuple[str, ...] = ()
+    original: str | None = None
+
+
+def source(model: Any, processing_class: Any, scratch: str) -> Source:
+    """Returns the source of a model with a tokenizer.
+
+    Args:
+        model: A Hub id, a folder, a transformers model or a PeftModel.
+        processing_class: A tokenizer or processor; None for the model's own.
+        scratch: The local folder for changed objects. Runs and their adapters refer to what is saved there.
+
+    Raises:
+        Error: If files cannot express what the object computes.
+    """
+    tokenizer = getattr(processing_class, "tokenizer", processing_class)
+    if tokenizer is not None and not hasattr(tokenizer, "special_tokens_map"):
+        raise Error(f"Invalid processing_class: {type(processing_class).__name__} (must be a transformers tokenizer)")
+    if isinstance(model, str | os.PathLike):
+        return _of_name(os.fspath(model), tokenizer, Path(scratch))
+    model = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
+    if hasattr(model, "get_base_model"):
+        return _of_peft_model(model, tokenizer, Path(scratch))
+    if any(".lora_" in name for name in getattr(model, "state_dict", dict)()):
+        raise Error(
+            "Invalid model: it has LoRA layers but is no PeftModel (pass the result of get_peft_model, or the adapter's folder)"
+        )
+    return _of_object(model, tokenizer, Path(scratch))
+
+
+def rebase(folder: str | Path, base: str) -> None:
+    """Makes the adapter in a folder name another base: a folder, or a Hub id with an optional @revision."""
+    file = Path(folder, _ADAPTER_CONFIG)
+    name, revision = _with_revision(base)
+    config = json.loads(file.read_bytes()) | {"base_model_name_or_path": name, "revision": revision}
+    file.write_text(json.dumps(config, indent=2) + "\n")
+
+
+def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
+    if tokenizer is None or _is_own_tokenizer(tokenizer, name):
+        return Source(name, name)
+    folder = Path(name) if os.path.isdir(name) else _download(name)
+
+    def write(copy: Path) -> None:
+        _copy_model(folder, copy)
+        tokenizer.save_pretrained(copy)
+
+    path = _saved(scratch, write, f"the tokenizer differs from that of {name}")
+    return Source(path, name, original=None if (folder / _ADAPTER_CONFIG).exists() else name)
+
+
+def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
+    _require_plain(model)
+    name = model.name_or_path
+    folder, original = _origin(name)
+    loaded = Source(
+        original,
+        name,
+        str(model.dtype).removeprefix("torch."),
+        getattr(model.config, "quantization_config", None),
+        frozen=tuple(key for key, parameter in model.named_parameters() if not parameter.requires_grad),
+    )
+    weights = changed_weights(model, folder) if folder else ["its weights"]
+    settings = changed_settings(model, folder) if folder else []
+    if not weights and not settings:
+        named = _of_name(original, tokenizer, scratch)
+        return replace(loaded, path=named.path, original=named.original)
+    tokenizer = _own_tokenizer(original) if tokenizer is None else tokenizer
+    if tokenizer is None:
+        raise Error("Missing value: processing_class (the model was not loaded from a folder or Hub id with a tokenizer)")
+
+    def write(copy: Path) -> None:
+        model.save_pretrained(copy, state_dict={key: tensor.data for key, tensor in base_tensors(model).items()})
+        tokenizer.save_pretrained(copy)
+
+    path = _saved(scratch, write, f"the model in memory differs from {name or 'any files'} in {(weights + settings)[0]}")
+    is_same_base = all(key.startswith(_HEADS) for key in weights) and set(settings) <= _HEAD_AND_TOKEN_KEYS
+    return replace(loaded, path=path, original=original if is_same_base else None)
+
+
+def _of_peft_model(model: Any, tokenizer: Any, scratch: Path) -> Source:
+    active, *others = model.active_adapters
+    config = model.peft_config[active]
+    if config.peft_type != "LORA" or others or model.get_model_status().merged_adapters:
+        raise Error("Invalid model: a PeftModel must have one active LoRA adapter, unmerged (or pass model.merge_and_unload())")
+    base = _of_object(model.get_base_model(), tokenizer, scratch)
+    unfrozen = [name for name, tensor in base_tensors(model.get_base_model()).items() if tensor.requires_grad]
+    if unfrozen:
+        raise Error(f"Invalid model: {unfrozen[0]} is trainable beside the adapter (freeze it, or train without LoRA)")
+
+    def write(copy: Path) -> None:
+        with tempfile.TemporaryDirectory(dir=scratch) as saved:
+            model.save_pretrained(saved, selected_adapters=[active], save_embedding_layers=False)
+            _copy_model(Path(saved, "" if active == "default" else active), copy)
+        rebase(copy, base.path)
+
+    frozen = tuple(name for name in base.frozen if ".lora_" in name and f".{active}." in name)
+    return replace(base, path=_saved(scratch, write, "the adapter is in memory"), adapter=config, frozen=frozen)
+
+
+def _require_plain(model: Any) -> None:
+    """Executors run the architecture that config.json names, not the object's Python code."""
+    if not hasattr(model, "base_model_prefix"):
+        raise Error(f"Invalid model: {type(model).__name__} (must be a Hub id, a folder, a transformers model or a PeftModel)")
+    libraries = ("torch.", "transformers.", "transformers_modules.", "peft.", "bitsandbytes.", "liger_kernel.")
+    for name, module in model.named_modules():
+        if not type(module).forward.__module__.startswith(libraries):
+            raise Error(
+                f"Invalid model: {name or 'it'} is a {type(module).__name__} with a forward pass of its own, which Waggle "
+                "cannot run (pass an unmodified transformers model, or its Hub id or folder)"
+            )
+    if any(parameter.is_meta for parameter in model.parameters()):
+        raise Error(f"Invalid model: its weights are offloaded or not loaded (pass model={model.name_or_path!r} instead)")
+
+
+def _origin(name: str) -> tuple[Path | None, str]:
+    """Returns the local files of a model, if any, and a name that keeps standing for them."""
+    if name and Path(name, "config.json").exists():
+        return Path(name), os.path.abspath(name)
+    cached = try_to_load_from_cache(name, "config.json") if may_be_hub_id(name) else None
+    return (Path(cached).parent, f"{name}@{Path(cached).parent.name}") if isinstance(cached, str) else (None, name)
+
+
+def _with_revision(name: str) -> tuple[str, str | None]:
+    repository, _, revision = (name, "", "") if os.path.isdir(name) else name.partition("@")
+    return repository, revision or None
+
+
+def _own_tokenizer(name: str) -> Any:
+    """Returns None if the model has none that transformers can load."""
+    repository, revision = _with_revision(name)
+    try:
+        return import_module("transformers").AutoTokenizer.from_pretrained(repository, revision=revision, trust_remote_code=False)
+    except (OSError, ValueError):
+        return None
+
+
+def _is_own_tokenizer(tokenizer: Any, name: str) -> bool:
+    own = _own_tokenizer(name)
+    return own is not None and is_same_tokenizer(tokenizer, own)
+
+
+def _download(name: str) -> Path:
+    repository, revision = _with_revision(name)
+    try:
+        return Path(snapshot_download(repository, revision=revision, allow_patterns=_WEIGHT_FILES + _SETTINGS_FILES))
+    except (OSError, ValueError) as error:
+        raise Error(
+            f"Cannot read {name}: with processing_class, the model must be a local folder or a Hub id ({error})"
+        ) from None
+
+
+def _copy_model(folder: Path, copy: Path) -> None:
+    """Copies all but the tokenizer. Weights in the Hub's cache never change, so those are linked where possible."""
+    for file in (file for pattern in _WEIGHT_FILES + _SETTINGS_FILES for file in folder.glob(pattern)):
+        if file.suffix == ".safetensors" and file.is_symlink():
+            with suppress(OSError):
+                os.link(file.resolve(), copy / file.name)
+                continue
+        shutil.copyfile(file, copy / file.name)
+
+
+def _saved(scratch: Path, write: Callable[[Path], None], reason: str) -> str:
+    """Names the folder by its contents, so that a rerun neither adds a copy nor replaces what an earlier run needs."""
+    scratch.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=scratch) as temporary:
+        draft = Path(temporary, "model")
+        draft.mkdir()
+        write(draft)
+        folder = scratch.absolute() / _digest(draft)
+        if not folder.exists():
+            draft.rename(folder)
+    print(f"hint: {reason}; using a copy in {folder}")
+    return str(folder)
+
+
+def _digest(folder: Path) -> str:
+    digest = hashlib.sha256()
+    for file in sorted(filter(Path.is_file, folder.rglob("*"))):
+        digest.update(file.name.encode())
+        with file.open("rb") as stream:
+            while block := stream.read(1 << 20):
+                digest.update(block)
+    return digest.hexdigest()[:16]
