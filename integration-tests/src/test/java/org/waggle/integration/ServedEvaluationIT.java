@@ -120,6 +120,20 @@ class ServedEvaluationIT {
     }
 
     @Test
+    void aQuantizedModelIsEvaluatedAsAFrozenBase() {
+        RunFiles run = runs.trained("run", evaluated(NF4, SFT));
+
+        Waggle.Outcome outcome = Waggle.spark(
+                SharedSpark.MASTER,
+                "evaluate",
+                MODEL.toString(),
+                NF4,
+                "--recipe=" + run.root().resolve("recipe.yaml"));
+
+        assertThat(outcome.out()).as(outcome.err()).containsPattern("sequence-kl +0\\.0+ ");
+    }
+
+    @Test
     void sftWithoutEvaluatorsNeedsNoServerAndHasNoPreviews() {
         RunFiles run = runs.trained("run", evaluated(OFFLOAD, SFT, "--set=evaluators={}"));
 

@@ -42,9 +42,10 @@ final class ModelOptions {
         return new ModelLoader(storage).read(source, choice()).in(quantization);
     }
 
-    /** As {@link #read}, with a recipe's prompt settings. */
+    /** As {@link #read}, for a recipe's evaluators, with its prompt settings. */
     Model readFor(Recipe recipe, Storage storage, String source) {
-        return QuantizedModels.of(new ModelLoader(storage).readFor(recipe, source, choice()), quantization);
+        Model model = new ModelLoader(storage).readFor(recipe, source, choice());
+        return QuantizedModels.forEvaluation(QuantizedModels.of(model, quantization), storage);
     }
 
     static void printHint(String hint) {

@@ -28,6 +28,7 @@ import org.waggle.driver.stage.GpuStage;
 import org.waggle.driver.stage.Placement;
 import org.waggle.driver.stage.PrecisionStage;
 import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
@@ -120,16 +121,14 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
     }
 
     private String size(Session session, int finished, boolean isNextPart) {
-        long parameters = session.models().stream()
-                .mapToLong(model -> model.spec().parameters())
-                .sum();
         String ui = spark.sc().uiWebUrl().isDefined()
                 ? ", Spark UI " + spark.sc().uiWebUrl().get()
                 : "";
-        return "%s: %,d parameters, %s %,d steps, folder %s%s"
+        return "%s: %s, %s %,d steps, folder %s%s"
                 .formatted(
                         recipe.name(),
-                        parameters,
+                        ModelSpec.size(
+                                session.models().stream().map(Model::spec).toList()),
                         finished == 0
                                 ? "all"
                                 : "%s after step %,d of".formatted(isNextPart ? "continuing" : "resuming", finished),

@@ -100,7 +100,7 @@ public final class RunPlan {
 
     private static List<String> model(Recipe recipe, ModelSpec spec) {
         List<String> lines = new ArrayList<>();
-        lines.add("model         %s: %,d parameters".formatted(spec.name(), spec.parameters()));
+        lines.add("model         %s: %s".formatted(spec.name(), ModelSpec.size(List.of(spec))));
         lines.add("lanes         %d of %d threads for gradients, %d of %d for rollouts"
                 .formatted(
                         recipe.engine().lanes(),

@@ -4,8 +4,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.ModelSpec;
@@ -48,6 +52,20 @@ public final class QuantizedModels {
                 names(stored.parameters(), matching(spec.shape().layout().parameters(), spec::isQuantized));
         StoredWeights base = new StoredWeights(stored.hadoop(), stored.file(), stored.parameters(), names);
         return new Model(spec, model.weights().equals(stored) ? base : model.weights(), base, model.hints());
+    }
+
+    /**
+     * Returns the model as Spark stages can evaluate it without dequantizing it. They hold trainable weights in
+     * float32, so a quantized model becomes the frozen base of a new adapter, whose update is zero.
+     */
+    public static Model forEvaluation(Model model, Storage storage) {
+        if (model.spec().quantization() == Quantization.NONE || model.spec().adapter() instanceof Lora) {
+            return model;
+        }
+        String folder =
+                new Path(((StoredWeights) model.base()).file()).getParent().toString();
+        return model.withAdapter(
+                new Lora(1, 1, List.of("query-value")), ModelSource.resolve(storage, folder), new Seed(0));
     }
 
     /** Returns a full model whose layers are quantized where its files have them so. */

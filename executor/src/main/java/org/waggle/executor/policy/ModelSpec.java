@@ -110,6 +110,21 @@ public record ModelSpec(
         return trained().stream().mapToLong(Parameter::size).sum();
     }
 
+    /**
+     * Describes the total size of models: "12 parameters", or with adapters "2 trainable parameters on a base of 12".
+     */
+    public static String size(List<ModelSpec> models) {
+        long trainable = models.stream().mapToLong(ModelSpec::parameters).sum();
+        long frozen = models.stream()
+                .filter(model -> model.adapter() instanceof Lora)
+                .flatMap(model -> model.shape().layout().parameters().stream())
+                .mapToLong(Parameter::size)
+                .sum();
+        return frozen == 0
+                ? "%,d parameters".formatted(trainable)
+                : "%,d trainable parameters on a base of %,d".formatted(trainable, frozen);
+    }
+
     /** Whether it is an encoder without a classification head, which only training can add. */
     public boolean isBaseEncoder() {
         return shape.isEncoder() && !ClassifierConfig.of(files).isClassifier();

@@ -20,6 +20,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.policy.ModelSpec;
 
 /** The parity suite compares the values with bitsandbytes. */
 class QuantizedModelsTest {
@@ -54,6 +55,20 @@ class QuantizedModelsTest {
         }
         assertThat(QuantizedModels.of(model, Quantization.NONE).weights().read(0, size))
                 .isEqualTo(original);
+    }
+
+    @Test
+    void evaluationLeavesQuantizedWeightsOutOfTheFloat32State() throws IOException {
+        Model plain = read(Golden.copy("models/qwen3", folder));
+
+        ModelSpec spec = QuantizedModels.forEvaluation(QuantizedModels.of(plain, Quantization.NF4), STORAGE)
+                .spec();
+
+        assertThat(spec.trained()).allMatch(parameter -> parameter.name().contains(".lora_"));
+        assertThat(ModelSpec.size(List.of(spec)))
+                .endsWith(" trainable parameters on a base of %,d"
+                        .formatted(plain.spec().parameters()));
+        assertThat(QuantizedModels.forEvaluation(plain, STORAGE)).isSameAs(plain);
     }
 
     @ParameterizedTest
