@@ -9,7 +9,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
@@ -31,8 +30,6 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.spark.StageClock;
-import org.waggle.driver.stage.EvaluationStage;
-import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.track.Trackers;
@@ -40,12 +37,10 @@ import org.waggle.driver.track.Trackers;
 /** Writes a run down while it goes on: metrics, hints, progress, evaluations and checkpoints. */
 final class RunJournal implements Journal {
     private static final String EVAL = "eval/";
-    private static final String NODE = "node/";
     private static final double NANOS = 1e9;
 
     private final Recipe recipe;
-    private final EvaluationStage evaluation;
-    private final Previews previews;
+    private final RunEvaluation evaluation;
     private final StageClock clock;
     private final JsonLinesLog log;
     private final ProgressDisplay display;
@@ -69,7 +64,6 @@ final class RunJournal implements Journal {
     RunJournal(Recipe recipe, Instruments instruments, List<MetricsLine> lines) {
         this.recipe = recipe;
         this.evaluation = instruments.evaluation();
-        this.previews = instruments.previews();
         this.clock = instruments.clock();
         this.log = instruments.log();
         this.display = instruments.display();
@@ -85,8 +79,7 @@ final class RunJournal implements Journal {
 
     /** What a journal measures with and writes to. */
     record Instruments(
-            EvaluationStage evaluation,
-            Previews previews,
+            RunEvaluation evaluation,
             StageClock clock,
             JsonLinesLog log,
             ProgressDisplay display,
@@ -122,8 +115,7 @@ final class RunJournal implements Journal {
 
     /** Records the policy as it is before the loop's first step. */
     void start(Step first, Policies policies) {
-        evaluation.checkServers(policies);
-        previews.before(first, policies);
+        evaluation.start(first, policies);
     }
 
     @Override
@@ -159,7 +151,7 @@ final class RunJournal implements Journal {
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);
         if (isEvaluated(step)) {
-            evaluate(step, policies, numbers);
+            numbers.putAll(evaluation.after(step, policies));
         }
         protection.endStep(secondsSince(begun), versions.size());
         OptionalInt best = best(step, numbers);
@@ -245,35 +237,6 @@ final class RunJournal implements Journal {
     private static boolean isEvaluated(Step step) {
         int every = step.phase().evaluateEvery();
         return step.isLastOfPhase() || (every > 0 && step.inPhase() % every == 0);
-    }
-
-    private void evaluate(Step step, Policies policies, SortedMap<String, Double> numbers) {
-        long start = System.nanoTime();
-        List<SortedMap<String, Measurement>> nodes = evaluation.run(step.number(), policies);
-        previews.after(step, policies);
-        put(numbers, EVAL, Measurement.mean(trained(step, nodes)));
-        List<String> names = List.copyOf(recipe.allNodes().keySet());
-        for (int node = 0; node < names.size() && names.size() > 1; node++) {
-            put(numbers, NODE + names.get(node) + "/" + EVAL, nodes.get(node));
-        }
-        numbers.put("time/evaluate", secondsSince(start));
-    }
-
-    /** Of the nodes that train in the step; of all if none does. */
-    private <T> List<T> trained(Step step, List<T> ofNodes) {
-        List<NodeRecipe> nodes = List.copyOf(recipe.allNodes().values());
-        List<T> trained = IntStream.range(0, nodes.size())
-                .filter(node -> nodes.get(node).trains(step.phase()))
-                .mapToObj(ofNodes::get)
-                .toList();
-        return trained.isEmpty() ? ofNodes : trained;
-    }
-
-    private static void put(SortedMap<String, Double> numbers, String prefix, SortedMap<String, Measurement> measured) {
-        measured.forEach((name, measurement) -> {
-            numbers.put(prefix + name, measurement.mean());
-            numbers.put(prefix + name + "_se", measurement.standardError());
-        });
     }
 
     private void write(MetricsLine line) {

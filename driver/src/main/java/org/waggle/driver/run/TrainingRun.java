@@ -49,7 +49,6 @@ import org.waggle.driver.progress.ClosingSummary.Effort;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
 import org.waggle.driver.progress.Shell;
-import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.driver.stage.StopSignal;
@@ -333,8 +332,7 @@ public final class TrainingRun {
             RunJournal journal = new RunJournal(
                     session.context().recipe(),
                     new RunJournal.Instruments(
-                            evaluation(session, beginning.part()),
-                            new Previews(recipe, session.context(), storage, folder),
+                            RunEvaluation.of(recipe, beginning.part(), session, folder),
                             session.clock(),
                             log,
                             display,
@@ -355,10 +353,6 @@ public final class TrainingRun {
             }
             return journal.lines();
         }
-    }
-
-    private EvaluationStage evaluation(Session session, Part part) {
-        return new EvaluationStage(session.context(), () -> part.initialModels(recipe, storage));
     }
 
     /** What ends the loop because that is wished leaves a whole state behind. */

@@ -1,0 +1,65 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.plan.Step;
+import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.state.Policies;
+
+/** Evaluates the policies during a run, and names the results as metrics. */
+record RunEvaluation(Recipe recipe, EvaluationStage evaluators, Previews previews) {
+    private static final String EVAL = "eval/";
+    private static final String NODE = "node/";
+    private static final double NANOS = 1e9;
+
+    static RunEvaluation of(Recipe run, Part part, Session session, RunFolder folder) {
+        return new RunEvaluation(
+                session.context().recipe(),
+                new EvaluationStage(session.context(), () -> part.initialModels(run, session.storage())),
+                new Previews(run, session.context(), session.storage(), folder));
+    }
+
+    /** Records the policy as it is before the loop's first step. */
+    void start(Step first, Policies policies) {
+        evaluators.checkServers(policies);
+        previews.before(first, policies);
+    }
+
+    /** Returns the evaluation metrics of the policies that a step produced. */
+    SortedMap<String, Double> after(Step step, Policies policies) {
+        long start = System.nanoTime();
+        SortedMap<String, Double> numbers = new TreeMap<>();
+        List<SortedMap<String, Measurement>> nodes = evaluators.run(step.number(), policies);
+        previews.after(step, policies);
+        put(numbers, EVAL, Measurement.mean(trained(step, nodes)));
+        List<String> names = List.copyOf(recipe.allNodes().keySet());
+        for (int node = 0; node < names.size() && names.size() > 1; node++) {
+            put(numbers, NODE + names.get(node) + "/" + EVAL, nodes.get(node));
+        }
+        numbers.put("time/evaluate", (System.nanoTime() - start) / NANOS);
+        return numbers;
+    }
+
+    /** Of the nodes that train in the step; of all if none does. */
+    private <T> List<T> trained(Step step, List<T> ofNodes) {
+        List<NodeRecipe> nodes = List.copyOf(recipe.allNodes().values());
+        List<T> trained = IntStream.range(0, nodes.size())
+                .filter(node -> nodes.get(node).trains(step.phase()))
+                .mapToObj(ofNodes::get)
+                .toList();
+        return trained.isEmpty() ? ofNodes : trained;
+    }
+
+    private static void put(SortedMap<String, Double> numbers, String prefix, SortedMap<String, Measurement> measured) {
+        measured.forEach((name, measurement) -> {
+            numbers.put(prefix + name, measurement.mean());
+            numbers.put(prefix + name + "_se", measurement.standardError());
+        });
+    }
+}
