@@ -6,7 +6,7 @@ import dataclasses
 import difflib
 import re
 import warnings
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from waggle._params import ArgumentError, plain
@@ -54,12 +54,23 @@ _LORA_KEYS = {"r": "rank", "lora_alpha": "alpha", "target_modules": "targets"}
 _LORA_METADATA = {"task_type", "base_model_name_or_path", "revision", "inference_mode", "peft_version", "auto_mapping"}
 
 
-def unknown_keyword(owner: str, keyword: str, known: Iterable[str]) -> ArgumentError:
-    """Returns an error that points to the equivalent of a TRL setting, or to the nearest keyword."""
-    hints = [hint for names, hint in _POINTERS.items() if re.fullmatch(names, keyword)]
-    hints += [f"did you mean {near}?" for near in difflib.get_close_matches(keyword, known, 1, 0.75)]
-    hints += [f"help(waggle.{owner}) lists the keywords; settings takes any other recipe key"]
-    return ArgumentError(f"Unknown keyword of {owner}: {keyword} ({hints[0]})")
+def pointer(keyword: str) -> str | None:
+    """Returns what an estimator has in place of a TRL setting."""
+    return next((hint for names, hint in _POINTERS.items() if re.fullmatch(names, keyword)), None)
+
+
+def unknown_keywords(
+    owner: str, keywords: list[str], known: Iterable[str], otherwise: str, hint: Callable[[str], str | None] | None = None
+) -> ArgumentError:
+    """Returns one error for all keywords, each with its hint, or else the nearest known keyword, or else `otherwise`."""
+
+    def described(keyword: str) -> str:
+        near = (f"did you mean {name}?" for name in difflib.get_close_matches(keyword, known, 1, 0.75))
+        return f"{keyword} ({(hint and hint(keyword)) or next(near, otherwise)})"
+
+    if len(keywords) == 1:
+        return ArgumentError(f"Unknown keyword of {owner}: {described(keywords[0])}")
+    return ArgumentError("\n  ".join([f"Unknown keywords of {owner}:", *map(described, keywords)]))
 
 
 def lora(value: Any) -> Any:

@@ -161,12 +161,13 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
     def setParams(self: _Self, **keys: Any) -> _Self:
         """Sets keywords of the constructor; None restores a default."""
-        known = self._keywords()
+        known, owner = self._keywords(), type(self).__name__
+        if known and (unknown := [name for key in keys if (name := key.replace("-", "_")) not in known]):
+            otherwise = f"help(waggle.{owner}) lists the keywords; settings takes any other recipe key"
+            raise _trl.unknown_keywords(owner, unknown, known, otherwise, _trl.pointer)
         seen: dict[str, str] = {}
         for given, value in keys.items():
             keyword = given.replace("-", "_")
-            if known and keyword not in known:
-                raise _trl.unknown_keyword(type(self).__name__, keyword, known)
             if not self.hasParam(keyword):
                 others = self._values().get("phase_keys", {}) | {keyword: value}
                 self.set(self.phase_keys, {key: item for key, item in others.items() if item is not None})

@@ -1,0 +1,54 @@
+"""Converts TRL's per-device batch sizes to the size of a whole step."""
+
+from __future__ import annotations
+
+from waggle.trl._fields import honored
+from waggle.trl._plan import Plan
+
+_FACTORS = ("per_device_train_batch_size", "gradient_accumulation_steps", "num_devices")
+
+FIELDS = (
+    honored(" ".join(_FACTORS), "their product is the examples or completions of one update, on any cluster"),
+    honored("generation_batch_size steps_per_generation", "`problems` and `mini-batches`; must give whole updates"),
+    honored("num_iterations", "`epochs`"),
+)
+
+
+def translate(plan: Plan) -> None:
+    """Sets the batch size, and in RL the updates that each batch of completions is used for."""
+    args = plan.args
+    counts = (*_FACTORS, "num_generations", "num_iterations") if plan.is_online else _FACTORS
+    invalid = [name for name in counts if not isinstance(getattr(args, name), int) or getattr(args, name) < 1]
+    for name in invalid:
+        plan.refuse(name, "must be a positive integer")
+    if invalid:
+        return
+    micro_batch = args.per_device_train_batch_size * args.num_devices
+    if plan.is_online:
+        _rollouts(plan, micro_batch)
+    else:
+        plan.keywords["batch_size"] = micro_batch * args.gradient_accumulation_steps
+
+
+def _rollouts(plan: Plan, micro_batch: int) -> None:
+    args = plan.args
+    update = micro_batch * args.gradient_accumulation_steps
+    sampled = args.generation_batch_size or micro_batch * (args.steps_per_generation or args.gradient_accumulation_steps)
+    name = "generation_batch_size" if args.generation_batch_size else "steps_per_generation"
+    if args.generation_batch_size and args.steps_per_generation:
+        plan.refuse(name, "set either this or steps_per_generation")
+    elif args.num_generations < 2 or sampled % args.num_generations:
+        plan.refuse(
+            "num_generations",
+            f"must be at least 2 and divide the {sampled} completions of a batch; if the script ran on several GPUs,"
+            " set num_devices to their number",
+        )
+    elif sampled < 1 or (sampled % update and (update % sampled or args.num_iterations > 1)):
+        plan.refuse(name, f"must give a multiple of the {update} completions of an update, not {sampled}")
+    else:
+        # Batches that are sampled for the same update come from the same weights, so they are one batch here.
+        sampled = max(sampled, update)
+        plan.keywords.update(
+            problems=sampled // args.num_generations, mini_batches=sampled // update, num_iterations=args.num_iterations
+        )
+        plan.updates_per_step = sampled // update * args.num_iterations

@@ -1,0 +1,62 @@
+"""What a config is translated to."""
+
+from __future__ import annotations
+
+import reprlib
+from dataclasses import dataclass, field
+from typing import Any
+
+from waggle.errors import Error
+from waggle.trl._configs import CONFIGS
+
+
+class UnsupportedError(Error, ValueError):
+    """Arguments of a trainer that Waggle cannot honor."""
+
+
+@dataclass
+class Plan:
+    """The arguments of the estimator that a trainer fits, which each module of `_table` adds to.
+
+    Attributes:
+        kind: "sft", "dpo", "reward", "grpo" or "rloo".
+        args: A copy of the config, as this package's class for that kind.
+        given: The trainer's other arguments by name, such as eval_dataset; those that are None are left out.
+        keywords: Keywords of the estimator, such as learning_rate.
+        settings: Recipe values by path, such as "phases[0].objective". They take precedence over keywords.
+        updates_per_step: Optimizer updates, which TRL calls steps, in each step of the run. Above 1 only in RL.
+    """
+
+    kind: str
+    args: Any
+    given: dict[str, Any] = field(default_factory=dict)
+    keywords: dict[str, Any] = field(default_factory=dict)
+    settings: dict[str, Any] = field(default_factory=dict)
+    updates_per_step: int = 1
+    refusals: list[str] = field(default_factory=list)
+    ignored: list[str] = field(default_factory=list)
+
+    @property
+    def is_online(self) -> bool:
+        """Whether the trainer samples completions."""
+        return self.kind in ("grpo", "rloo")
+
+    def is_set(self, name: str) -> bool:
+        """Returns whether the config has this field, with another value than its default."""
+        value, default = getattr(self.args, name, None), getattr(CONFIGS[self.kind](), name, None)
+        return bool(value != default) and not (default in (None, "") and value in ("", [], {}))
+
+    def refuse(self, name: str, instead: str) -> None:
+        """Refuses the value of a field or an argument, and says what to do instead. `check` raises the error."""
+        value = f"={reprlib.repr(getattr(self.args, name))}" if hasattr(self.args, name) else ""
+        self.refusals.append(f"{name}{value}: {instead}")
+
+    def ignore(self, name: str) -> None:
+        """Lists a field, a key of one, or an argument as having no effect."""
+        self.ignored.append(name)
+
+    def check(self) -> None:
+        """Raises one UnsupportedError for everything that was refused."""
+        if self.refusals:
+            trainer = CONFIGS[self.kind].__name__.replace("Config", "Trainer")
+            raise UnsupportedError("\n  ".join([f"Cannot run {trainer} with these arguments:", *self.refusals]))
