@@ -1,6 +1,5 @@
 package org.waggle.driver.loop;
 
-import java.util.List;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Lookahead;
 import org.waggle.driver.plan.Step;
@@ -30,7 +29,7 @@ public final class TrainingLoop {
     }
 
     /** Runs steps one after the other, and returns the trained policies. */
-    public Policies run(Policies initial, List<Step> steps) {
+    public Policies run(Policies initial, Iterable<Step> steps) {
         Policies policies = initial;
         for (Step step : steps) {
             journal.begin(step);

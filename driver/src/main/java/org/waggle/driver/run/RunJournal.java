@@ -1,6 +1,7 @@
 package org.waggle.driver.run;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -9,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
@@ -50,11 +52,13 @@ final class RunJournal implements Journal {
     private final ResidentMemory memory;
     private final Hints hints;
     private final StopSignal stop;
+    private final StepListener listener;
     private final List<MetricsLine> lines;
     private @Nullable Unsaved unsaved;
     private WeightedSums sums = new WeightedSums();
     private List<Long> versions = new ArrayList<>();
     private long begun;
+    private boolean finished;
 
     /**
      * A journal that goes on after lines of an earlier driver.
@@ -72,6 +76,7 @@ final class RunJournal implements Journal {
         this.protection = instruments.protection();
         this.memory = instruments.memory();
         this.stop = instruments.stop();
+        this.listener = instruments.listener();
         this.lines = new ArrayList<>(lines);
         this.hints = new Hints(recipe.phases());
         lines.forEach(hints::next);
@@ -87,7 +92,8 @@ final class RunJournal implements Journal {
             RunCheckpoints checkpoints,
             StateProtection protection,
             ResidentMemory memory,
-            StopSignal stop) {}
+            StopSignal stop,
+            StepListener listener) {}
 
     /** A finished step that has no checkpoint. */
     private record Unsaved(Step step, Policies policies, ComponentStates states, OptionalInt best) {}
@@ -106,6 +112,11 @@ final class RunJournal implements Journal {
             unsaved = null;
             stop.release();
         }
+    }
+
+    /** Returns whether the run was told to end with the latest step. */
+    boolean isFinished() {
+        return finished;
     }
 
     /** All lines of the run so far. */
@@ -150,18 +161,92 @@ final class RunJournal implements Journal {
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);
-        if (isEvaluated(step)) {
-            numbers.putAll(evaluation.after(step, policies));
-        }
-        protection.endStep(secondsSince(begun), versions.size());
-        OptionalInt best = best(step, numbers);
-        Optional<Manifest> checkpoint = draft(step, policies, experience.states(), best, numbers);
-        numbers.put("time/step", secondsSince(begun));
-        write(new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of()));
-        checkpoint.ifPresent(draft -> checkpoints.publish(draft, best));
-        unsaved = checkpoint.isPresent() ? null : new Unsaved(step, lasting(step, policies), experience.states(), best);
+        Ending ending = new Ending(step, policies, experience.states(), numbers);
+        listener.after(ending);
+        ending.complete();
         stop.release();
         stop.check();
+    }
+
+    /** The end of a step. It is evaluated and written at most once, whether the listener or the recipe asks. */
+    private final class Ending implements StepListener.Paused {
+        private final Step step;
+        private final Policies policies;
+        private final ComponentStates states;
+        private final Map<String, Double> numbers;
+        private boolean evaluated;
+        private boolean mustSave;
+        private boolean written;
+
+        Ending(Step step, Policies policies, ComponentStates states, Map<String, Double> numbers) {
+            this.step = step;
+            this.policies = policies;
+            this.states = states;
+            this.numbers = numbers;
+        }
+
+        @Override
+        public Step step() {
+            return step;
+        }
+
+        @Override
+        public Map<String, Double> numbers() {
+            return Collections.unmodifiableMap(numbers);
+        }
+
+        @Override
+        public void evaluate() {
+            if (!evaluated) {
+                numbers.putAll(evaluation.after(step, policies));
+                evaluated = true;
+            }
+        }
+
+        @Override
+        public Path save() {
+            mustSave = true;
+            complete();
+            return checkpoints.models(step.number()).get(0).getParent();
+        }
+
+        @Override
+        public void finish() {
+            mustSave = true;
+            finished = true;
+        }
+
+        void complete() {
+            if (written) {
+                return;
+            }
+            if (isEvaluated(step)) {
+                evaluate();
+            }
+            protection.endStep(secondsSince(begun), versions.size());
+            OptionalInt best = best(step, numbers);
+            Optional<Manifest> checkpoint = draft(best);
+            numbers.put("time/step", secondsSince(begun));
+            write(new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of()));
+            checkpoint.ifPresent(draft -> checkpoints.publish(draft, best));
+            unsaved = checkpoint.isPresent() ? null : new Unsaved(step, lasting(step, policies), states, best);
+            written = true;
+        }
+
+        /** The checkpoint of this step if one is due; it becomes visible after the step's line is written. */
+        private Optional<Manifest> draft(OptionalInt best) {
+            boolean isBest = best.isPresent() && best.getAsInt() == step.number();
+            boolean isDue = step.number() % recipe.checkpoints().every() == 0 || step.isLastOfPhase();
+            boolean isRegular = mustSave || isDue || isBest || stop.isRequested();
+            if (!isRegular && !protection.needsCheckpoint()) {
+                return Optional.empty();
+            }
+            long start = System.nanoTime();
+            Manifest draft = checkpoints.draft(step, policies, states);
+            numbers.put("time/checkpoint", secondsSince(start));
+            protection.saved();
+            return Optional.of(isRegular ? draft : draft.forRecovery());
+        }
     }
 
     /** The next step may release the reference before it fails. A resumed run takes the new one again. */
@@ -249,22 +334,6 @@ final class RunJournal implements Journal {
         RunNumbers.ofThisProcess().show(complete);
         display.show(complete);
         begun.forEach(hint -> display.say("hint: " + hint));
-    }
-
-    /** The checkpoint of this step if one is due; it becomes visible after the step's line is written. */
-    private Optional<Manifest> draft(
-            Step step, Policies policies, ComponentStates states, OptionalInt best, Map<String, Double> numbers) {
-        boolean isBest = best.isPresent() && best.getAsInt() == step.number();
-        boolean isDue = step.number() % recipe.checkpoints().every() == 0 || step.isLastOfPhase();
-        boolean isRegular = isDue || isBest || stop.isRequested();
-        if (!isRegular && !protection.needsCheckpoint()) {
-            return Optional.empty();
-        }
-        long start = System.nanoTime();
-        Manifest draft = checkpoints.draft(step, policies, states);
-        numbers.put("time/checkpoint", secondsSince(start));
-        protection.saved();
-        return Optional.of(isRegular ? draft : draft.forRecovery());
     }
 
     /** The step with the highest value of the metric that the recipe names, this one included; the first of equals. */

@@ -15,12 +15,9 @@ import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.data.Seed;
-import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Objection;
-import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.Task;
@@ -44,7 +41,6 @@ import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
-import org.waggle.driver.progress.ClosingSummary;
 import org.waggle.driver.progress.ClosingSummary.Effort;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
@@ -72,6 +68,8 @@ public final class TrainingRun {
     private final Screen screen;
     private final StopSignal stop;
     private final ExecutorLosses losses;
+    private StepListener listener = StepListener.NONE;
+    private boolean finishedEarly;
     private int begunAfter = -1;
     private RunPlacement placement;
     private Recipe recipe; // Its paths and its offloading are resolved when the run starts.
@@ -91,6 +89,12 @@ public final class TrainingRun {
         this.screen = screen;
         this.stop = stop;
         this.losses = new ExecutorLosses(spark.getConf(), InstantSource.system());
+    }
+
+    /** Sets the listener, and returns this run. */
+    public TrainingRun steeredBy(StepListener steering) {
+        listener = steering;
+        return this;
     }
 
     /**
@@ -242,7 +246,10 @@ public final class TrainingRun {
         Set<Integer> lasting = parts.stream().map(Part::to).collect(Collectors.toSet());
         for (Part part : parts.subList(0, parts.size() - 1)) {
             if (newest(store) < part.to()) {
-                attempt(part, lasting, lease, store, start, trackers);
+                Finished finished = attempt(part, lasting, lease, store, start, trackers);
+                if (finishedEarly) {
+                    return finished;
+                }
             }
         }
         return attempt(parts.get(parts.size() - 1), lasting, lease, store, start, trackers);
@@ -264,9 +271,11 @@ public final class TrainingRun {
             List<MetricsLine> lines =
                     train(session, checkpoints, protection, beginning(part, manifest, session, checkpoints), trackers);
             Reports.write(storage, folder, lines);
-            Effort effort = new Effort(recipe.totalSteps() - begunAfter, Duration.between(start, Instant.now()));
-            trackers.model(part.to(), checkpoints.models(part.to()));
-            return new Finished(summary(session, checkpoints, lines, effort), lines);
+            int last = newest(store);
+            Effort effort = new Effort(last - begunAfter, Duration.between(start, Instant.now()));
+            trackers.model(last, checkpoints.models(last));
+            Path model = checkpoints.models(last).get(0);
+            return new Finished(new Closing(recipe, folder).summary(session, model, lines, effort), lines);
         }
     }
 
@@ -340,7 +349,8 @@ public final class TrainingRun {
                             checkpoints,
                             guard,
                             memory,
-                            stop),
+                            stop,
+                            listener),
                     before);
             try (Exchange exchange =
                     Exchange.of(session.context(), new Exchange.Run(folder, finished, journal::lines, display::say))) {
@@ -349,17 +359,25 @@ public final class TrainingRun {
                 tasks.cut(schedule.phasesAfter(finished));
                 Phases phases = session.phases(tasks, store, exchange, beginning.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                run(loop, beginning, schedule.between(finished, beginning.part().to()), journal);
+                run(loop, beginning, schedule, journal);
             }
             return journal.lines();
         }
     }
 
     /** What ends the loop because that is wished leaves a whole state behind. */
-    private void run(TrainingLoop loop, Beginning beginning, List<Step> steps, RunJournal journal) {
+    private void run(TrainingLoop loop, Beginning beginning, Schedule schedule, RunJournal journal) {
+        List<Step> steps =
+                schedule.between(beginning.finished(), beginning.part().to());
         try {
+            listener.start(schedule, beginning.finished());
             steps.stream().findFirst().ifPresent(first -> journal.start(first, beginning.policies()));
-            loop.run(beginning.policies(), steps);
+            loop.run(
+                    beginning.policies(),
+                    () -> steps.stream()
+                            .takeWhile(step -> !journal.isFinished())
+                            .iterator());
+            finishedEarly = journal.isFinished();
         } catch (Exception e) {
             if ((stop.isRequested() && !stop.isCommitted())
                     || NoServerException.in(e).isPresent()) {
@@ -367,27 +385,5 @@ public final class TrainingRun {
             }
             throw e;
         }
-    }
-
-    private String summary(Session session, RunCheckpoints checkpoints, List<MetricsLine> lines, Effort effort) {
-        Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
-        String example = session.context()
-                .task()
-                .ask(
-                        "problem 0",
-                        it -> it.problem(new Seed(recipe.seed()), split, 0).prompt());
-        return new ClosingSummary(
-                        recipe.name(),
-                        Storage.shown(folder.root()),
-                        Storage.shown(checkpoints.models(recipe.totalSteps()).get(0)),
-                        lines,
-                        recipe.phases().stream()
-                                .filter(PhaseRecipe::trains)
-                                .map(PhaseRecipe::name)
-                                .toList(),
-                        effort,
-                        new GenerateArguments(recipe, folder)
-                                .of(session.models().get(0).spec(), example))
-                .text();
     }
 }

@@ -29,6 +29,7 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.Versions;
 import org.waggle.driver.stage.StopSignal;
@@ -82,6 +83,11 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains until the end or a stop signal, after which the run can be resumed. */
     public String fit(Dataset<Row> table, PrintStream out, StopSignal stop) {
+        return fit(table, out, stop, StepListener.NONE);
+    }
+
+    /** Trains with a listener that sees each step. */
+    public String fit(Dataset<Row> table, PrintStream out, StopSignal stop, StepListener listener) {
         // Global, as the data are read in whichever session is active.
         String view = "waggle_" + UUID.randomUUID().toString().replace('-', '_');
         requireDistinctNames(table);
@@ -89,7 +95,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         try {
             List<String> all = new ArrayList<>(List.of("task.type=table", "task.name=global_temp." + view));
             all.addAll(overrides);
-            return new TableTraining(recipe, all, run).train(table.sparkSession(), out, stop);
+            return new TableTraining(recipe, all, run).train(table.sparkSession(), out, stop, listener);
         } finally {
             table.sparkSession().catalog().dropGlobalTempView(view);
         }
@@ -110,6 +116,11 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains on the task that the overrides name, and returns the closing summary. */
     public String train(SparkSession spark, PrintStream out, StopSignal stop) {
+        return train(spark, out, stop, StepListener.NONE);
+    }
+
+    /** Trains on the task that the overrides name, with a listener that sees each step. */
+    public String train(SparkSession spark, PrintStream out, StopSignal stop, StepListener listener) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(context.hadoopConfiguration());
         Path root = storage.qualified(run);
@@ -124,6 +135,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         }
         RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
         return new TrainingRun(context, read, folder, new Screen(out, Surface.LOG), stop)
+                .steeredBy(listener)
                 .run()
                 .summary();
     }
@@ -136,6 +148,17 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /** Resumes a run with other inference servers, given as overrides such as {@code rollouts.urls=[URL]}. */
     public static String resume(
             SparkSession spark, String run, List<String> overrides, PrintStream out, StopSignal stop) {
+        return resume(spark, run, overrides, out, stop, StepListener.NONE);
+    }
+
+    /** Resumes a run with a listener that sees each step. */
+    public static String resume(
+            SparkSession spark,
+            String run,
+            List<String> overrides,
+            PrintStream out,
+            StopSignal stop,
+            StepListener listener) {
         Versions.requireSupported();
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(context.hadoopConfiguration());
@@ -143,6 +166,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Recipe stored = new RecipeReader(components())
                 .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);
         return new TrainingRun(context, stored, folder, new Screen(out, Surface.LOG), stop)
+                .steeredBy(listener)
                 .run()
                 .summary();
     }
