@@ -20,6 +20,7 @@ import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.InformativeTokens;
 import org.waggle.executor.advantage.LeaveOneOut;
+import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
 import org.waggle.executor.advantage.RunningMean;
 import org.waggle.executor.advantage.SignWeighted;
@@ -147,6 +148,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(AdvantageEstimator.class, "exponential", ExponentialReward.class)
                 .add(AdvantageEstimator.class, "gae", GeneralizedAdvantage.class)
                 .add(AdvantageEstimator.class, "leave-one-out", LeaveOneOut.class)
+                .add(AdvantageEstimator.class, "mask-truncated", MaskTruncated.class)
                 .add(AdvantageEstimator.class, "sign-weighted", SignWeighted.class)
                 .add(AdvantageEstimator.class, "informative-tokens", InformativeTokens.class)
                 .add(AdvantageEstimator.class, "running-mean", RunningMean.class)

@@ -3,8 +3,12 @@ package org.waggle.executor.advantage;
 import java.util.Arrays;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Moments;
 import org.waggle.common.failure.Check;
+import org.waggle.common.spi.AdvantageEstimator;
+import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.SequenceAdvantage;
+import org.waggle.common.spi.StepContext;
 
 /**
  * Reward minus the mean of its group, divided by its group's deviation or not:
@@ -19,8 +23,8 @@ import org.waggle.common.spi.SequenceAdvantage;
         + " deviation (GRPO).")
 public record GroupMean(
         @Default("sample")
-        @Doc("Standard deviation for reward scaling: sample (divisor n - 1, as in TRL), population (divisor n) or"
-                + " none (Dr. GRPO).")
+        @Doc("Standard deviation for reward scaling: sample (divisor n - 1, as in TRL), population (divisor n),"
+                + " batch (sample, over the rewards of all groups) or none (Dr. GRPO).")
         Deviation divideByStd,
 
         @Default("1e-4") @Doc("Added to the standard deviation, > 0; TRL uses 1e-4. Ignored if divide-by-std is none.")
@@ -33,7 +37,9 @@ public record GroupMean(
         /** The root of the squared distances over n - 1. */
         SAMPLE,
         /** The root of the squared distances over n. */
-        POPULATION
+        POPULATION,
+        /** As {@link #SAMPLE}, over the whole batch. */
+        BATCH
     }
 
     /** Checks epsilon. */
@@ -51,6 +57,15 @@ public record GroupMean(
     }
 
     @Override
+    public AdvantageEstimator fittedTo(Batch batch, StepContext context) {
+        if (divideByStd != Deviation.BATCH) {
+            return this;
+        }
+        Moments rewards = Moments.ofRewards(batch.groups());
+        return new Scaled(Math.sqrt(rewards.squares() / Math.max(1, rewards.count() - 1)) + epsilon);
+    }
+
+    @Override
     public double[] advantages(double[] rewards) {
         double mean = Arrays.stream(rewards).average().orElse(0);
         double[] centred = Arrays.stream(rewards).map(reward -> reward - mean).toArray();
@@ -63,8 +78,15 @@ public record GroupMean(
                 Arrays.stream(centred).map(distance -> distance * distance).sum();
         return switch (divideByStd) {
             case NONE -> 1;
-            case SAMPLE -> Math.sqrt(squares / Math.max(1, centred.length - 1)) + epsilon;
+            case SAMPLE, BATCH -> Math.sqrt(squares / Math.max(1, centred.length - 1)) + epsilon;
             case POPULATION -> Math.sqrt(squares / centred.length) + epsilon;
         };
+    }
+
+    private record Scaled(double divisor) implements SequenceAdvantage {
+        @Override
+        public double[] advantages(double[] rewards) {
+            return new Standardized(Moments.of(rewards).mean(), divisor).advantages(rewards);
+        }
     }
 }

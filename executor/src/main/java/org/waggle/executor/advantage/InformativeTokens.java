@@ -36,6 +36,11 @@ public record InformativeTokens(
     }
 
     @Override
+    public boolean usesReference() {
+        return advantage.usesReference();
+    }
+
+    @Override
     public int smallestGroup() {
         return advantage.smallestGroup();
     }

@@ -1,18 +1,61 @@
 package org.waggle.executor.advantage;
 
 import java.util.Arrays;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.SequenceAdvantage;
+import org.waggle.executor.gradient.ReferenceLogRatios;
 
 /**
  * Reward minus the mean of the other rewards of its group:
  *
  * <pre>A_i = r_i - Σ_{j≠i} r_j / (n - 1) = (n r_i - Σ_j r_j) / (n - 1)</pre>
  *
- * Paper: RLOO (Ahmadian et al., arXiv:2402.14740). A group of one compares with nothing and has advantage 0.
+ * Paper: RLOO (Ahmadian et al., arXiv:2402.14740). A group of one compares with nothing and has advantage 0. With a KL
+ * coefficient β, each reward first loses β Σ_t (log π - log π_ref) over its trained tokens.
  */
 @Doc("Reward minus the mean reward of the group's other completions (RLOO).")
-public record LeaveOneOut() implements SequenceAdvantage {
+public record LeaveOneOut(
+        @Later @Default("0") @Doc("Coefficient of the KL penalty in each completion's reward, >= 0.")
+        double klCoefficient)
+        implements SequenceAdvantage {
+    /** Validates the coefficient. */
+    public LeaveOneOut {
+        Check.that(
+                klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
+    }
+
+    /** Has no KL penalty. */
+    public LeaveOneOut() {
+        this(0);
+    }
+
+    @Override
+    public boolean usesReference() {
+        return klCoefficient > 0;
+    }
+
+    @Override
+    public float[][] estimate(ScoredGroup group) {
+        return SequenceAdvantage.super.estimate(usesReference() ? penalized(group) : group);
+    }
+
+    private ScoredGroup penalized(ScoredGroup group) {
+        double[] rewards = group.rewards().clone();
+        for (int place = 0; place < rewards.length; place++) {
+            Completion completion = group.group().completions().get(place);
+            float[] logRatios = ReferenceLogRatios.of(completion);
+            for (int token = 0; token < logRatios.length; token++) {
+                rewards[place] -= completion.trace().trained()[token] ? klCoefficient * logRatios[token] : 0;
+            }
+        }
+        return new ScoredGroup(group.group(), group.channels(), rewards);
+    }
+
     @Override
     public int smallestGroup() {
         return 2;

@@ -33,6 +33,11 @@ public record TopEntropyTokens(
     }
 
     @Override
+    public boolean usesReference() {
+        return advantage.usesReference();
+    }
+
+    @Override
     public int smallestGroup() {
         return advantage.smallestGroup();
     }

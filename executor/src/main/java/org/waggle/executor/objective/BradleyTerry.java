@@ -8,6 +8,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
@@ -20,7 +21,7 @@ import org.waggle.common.spi.TokenArrays;
  *
  * <pre>
  * h    = v of the preferred - v of the other - m
- * loss = -p log σ(h) - (1 - p) log σ(-h)
+ * loss = -p log σ(h) - (1 - p) log σ(-h) + center-coefficient × (sum of both v)²
  * </pre>
  *
  * <p>Several heads have the mean of their losses, each on pairs that it draws for itself: where they disagree, the data
@@ -32,13 +33,26 @@ public record BradleyTerry(
         @Default("1")
         @Doc("Number of score heads, each trained on a bootstrap sample of the pairs. They share all other weights;"
                 + " to estimate uncertainty, use separate models in an ensemble reward.")
-        int heads)
+        int heads,
+
+        @Later @Default("0") @Doc("Weight of (chosen score + rejected score)², which centers the scores on 0, >= 0.")
+        double centerCoefficient)
         implements Objective {
     private static final int MOST = 64;
 
-    /** Checks the number. */
+    /** Validates the ranges. */
     public BradleyTerry {
         Check.that(heads >= 1 && heads <= MOST, "heads", heads, "must be in [1, %d]".formatted(MOST));
+        Check.that(
+                centerCoefficient >= 0 && Double.isFinite(centerCoefficient),
+                "center-coefficient",
+                centerCoefficient,
+                "must be >= 0");
+    }
+
+    /** Does not center the scores. */
+    public BradleyTerry(int heads) {
+        this(heads, 0);
     }
 
     /** A single head, which learns from every pair once. */
@@ -76,10 +90,12 @@ public record BradleyTerry(
             double margin = end(chosen, head) - end(rejected, head) - item.margin();
             double weight =
                     item.weight() / totals.items() * (heads == 1 ? 1 : (double) Bootstrap.times(item, head) / heads);
-            loss += weight * Logistic.loss(margin, item.label());
-            float slope = (float) (weight * Logistic.slope(margin, item.label()));
-            ofChosen.values()[head][chosen.length()] = slope;
-            ofRejected.values()[head][rejected.length()] = -slope;
+            double sum = end(chosen, head) + end(rejected, head);
+            loss += weight * (Logistic.loss(margin, item.label()) + centerCoefficient * sum * sum);
+            double slope = Logistic.slope(margin, item.label());
+            double centering = 2 * centerCoefficient * sum;
+            ofChosen.values()[head][chosen.length()] = (float) (weight * (centering + slope));
+            ofRejected.values()[head][rejected.length()] = (float) (weight * (centering - slope));
         }
         double likesChosen = mean(chosen);
         double likesRejected = mean(rejected);

@@ -4,6 +4,7 @@ import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -34,12 +35,20 @@ public record ClippedRatio(
         @Auto(Choice.KL_COEFFICIENT)
         @Doc("KL coefficient (beta), >= 0; 0 needs no reference model. auto is 0.05 with a reward model or an LLM"
                 + " judge, else 0.")
-        double klCoefficient)
+        double klCoefficient,
+
+        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
+        boolean klBiasCorrection)
         implements TokenObjective {
     /** Checks every range. */
     public ClippedRatio {
         new ClipBounds(clipLow, clipHigh);
-        new KlPenalty(klCoefficient);
+        new KlPenalty(klCoefficient, klBiasCorrection);
+    }
+
+    /** The paper's loss, without the KL bias correction. */
+    public ClippedRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
+        this(aggregation, clipLow, clipHigh, klCoefficient, false);
     }
 
     @Override
@@ -72,6 +81,6 @@ public record ClippedRatio(
     }
 
     private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient);
+        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

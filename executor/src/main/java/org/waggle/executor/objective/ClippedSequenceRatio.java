@@ -3,6 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.WeightedSums;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
@@ -16,7 +17,7 @@ import org.waggle.executor.objective.TokenObjective.TokenLoss;
  *
  * <p>Paper: GSPO (arXiv:2507.18071, equations 5 and 7), whose bounds are two orders of magnitude closer than a token's:
  * clip-low 3e-4 and clip-high 4e-4. Advantages may differ within a sequence. Reports the shares of sequences that the
- * bounds hold.
+ * bounds hold. Without length normalization T is 1, so the whole completion is one action, as in TRL's RLOO.
  */
 @Doc("The clipped surrogate loss with sequence-level importance ratios and an optional KL penalty (GSPO).")
 public record ClippedSequenceRatio(
@@ -30,12 +31,25 @@ public record ClippedSequenceRatio(
         double clipHigh,
 
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
-        double klCoefficient)
+        double klCoefficient,
+
+        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
+        boolean klBiasCorrection,
+
+        @Later
+        @Default("true")
+        @Doc("Whether the ratio is the geometric mean of the tokens' ratios (GSPO) rather than their product (RLOO).")
+        boolean lengthNormalized)
         implements SequenceObjective {
     /** Checks every range. */
     public ClippedSequenceRatio {
         new ClipBounds(clipLow, clipHigh);
-        new KlPenalty(klCoefficient);
+        new KlPenalty(klCoefficient, klBiasCorrection);
+    }
+
+    /** The paper's loss, without the KL bias correction. */
+    public ClippedSequenceRatio(Aggregation aggregation, double clipLow, double clipHigh, double klCoefficient) {
+        this(aggregation, clipLow, clipHigh, klCoefficient, false, true);
     }
 
     @Override
@@ -45,7 +59,7 @@ public record ClippedSequenceRatio(
 
     @Override
     public SequenceLoss sequenceLoss(TokenArrays sequence) {
-        double ratio = ImportanceRatio.ofSequence(sequence);
+        double ratio = ratio(sequence);
         double loss = 0;
         double shared = 0;
         double[] slopes = new double[sequence.length()];
@@ -59,7 +73,7 @@ public record ClippedSequenceRatio(
             }
         }
         for (int token = 0; token < slopes.length; token++) {
-            slopes[token] += sequence.trained()[token] ? shared / sequence.trainedTokens() : 0;
+            slopes[token] += sequence.trained()[token] ? shared / divisor(sequence) : 0;
         }
         return new SequenceLoss(loss, slopes);
     }
@@ -67,7 +81,7 @@ public record ClippedSequenceRatio(
     @Override
     public void report(TokenArrays sequence, WeightedSums sums) {
         TokenMetrics.ofRatio(penalty()).report(sequence, sums);
-        double ratio = ImportanceRatio.ofSequence(sequence);
+        double ratio = ratio(sequence);
         double below = 0;
         double above = 0;
         for (int token = 0; token < sequence.length(); token++) {
@@ -80,11 +94,19 @@ public record ClippedSequenceRatio(
         sums.add("clip_ratio/high_mean", above / sequence.trainedTokens(), 1);
     }
 
+    private double ratio(TokenArrays sequence) {
+        return Math.exp(ImportanceRatio.logOfSequence(sequence) / divisor(sequence));
+    }
+
+    private int divisor(TokenArrays sequence) {
+        return lengthNormalized ? sequence.trainedTokens() : 1;
+    }
+
     private ClipBounds bounds() {
         return new ClipBounds(clipLow, clipHigh);
     }
 
     private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient);
+        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

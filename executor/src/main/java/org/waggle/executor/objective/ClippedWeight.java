@@ -3,6 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -25,12 +26,20 @@ public record ClippedWeight(
         double ratioCap,
 
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
-        double klCoefficient)
+        double klCoefficient,
+
+        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
+        boolean klBiasCorrection)
         implements TokenObjective {
     /** Checks every range. */
     public ClippedWeight {
         Check.that(ratioCap > 0 && Double.isFinite(ratioCap), "ratio-cap", ratioCap, "must be > 0");
-        new KlPenalty(klCoefficient);
+        new KlPenalty(klCoefficient, klBiasCorrection);
+    }
+
+    /** The paper's loss, without the KL bias correction. */
+    public ClippedWeight(Aggregation aggregation, double ratioCap, double klCoefficient) {
+        this(aggregation, ratioCap, klCoefficient, false);
     }
 
     @Override
@@ -55,6 +64,6 @@ public record ClippedWeight(
     }
 
     private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient);
+        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

@@ -11,13 +11,13 @@ final class ImportanceRatio {
         return Math.exp(log(sequence, token));
     }
 
-    /** The geometric mean over the tokens of a sequence that count, of which it has at least one. */
-    static double ofSequence(TokenArrays sequence) {
+    /** Returns the sum of log ρ over the trained tokens. */
+    static double logOfSequence(TokenArrays sequence) {
         double sum = 0;
         for (int token = 0; token < sequence.length(); token++) {
             sum += sequence.trained()[token] ? log(sequence, token) : 0;
         }
-        return Math.exp(sum / sequence.trainedTokens());
+        return sum;
     }
 
     private static double log(TokenArrays sequence, int token) {

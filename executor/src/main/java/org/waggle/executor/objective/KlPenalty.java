@@ -6,10 +6,16 @@ import org.waggle.executor.objective.TokenObjective.TokenLoss;
 
 /**
  * A penalty on the distance from the reference policy, coefficient × k3, with k3 the estimator of the KL divergence
- * that is never negative: exp(ref logp - logp) - (ref logp - logp) - 1 (GRPO, arXiv:2402.03300, equation 4). It isn't
- * weighted by the importance ratio.
+ * that is never negative: exp(ref logp - logp) - (ref logp - logp) - 1 (GRPO, arXiv:2402.03300, equation 4).
+ *
+ * @param coefficient beta; 0 for no penalty
+ * @param corrected whether k3 is multiplied by the importance ratio ρ. The slope is then ρ (logp - ref logp), which
+ *     differs from that of k3 even where ρ = 1
  */
-record KlPenalty(double coefficient) {
+record KlPenalty(double coefficient, boolean corrected) {
+    static final String BIAS_CORRECTION = "Whether to multiply the KL penalty by the token's importance ratio, as TRL's"
+            + " use_bias_correction_kl does. This changes the gradient even on-policy.";
+
     private static final TokenLoss NOTHING = new TokenLoss(0, 0);
 
     KlPenalty {
@@ -25,17 +31,18 @@ record KlPenalty(double coefficient) {
     }
 
     TokenLoss of(TokenArrays sequence, int token) {
-        return isUsed()
-                ? new TokenLoss(
-                        coefficient * divergence(sequence, token),
-                        -coefficient * Math.expm1(gapToReference(sequence, token)))
-                : NOTHING;
+        if (!isUsed()) {
+            return NOTHING;
+        }
+        double gap = gapToReference(sequence, token);
+        double slope = corrected ? -ImportanceRatio.of(sequence, token) * gap : -Math.expm1(gap);
+        return new TokenLoss(coefficient * divergence(sequence, token), coefficient * slope);
     }
 
-    /** k3 of a token. */
-    static double divergence(TokenArrays sequence, int token) {
+    /** Returns a token's estimate of the KL divergence. */
+    double divergence(TokenArrays sequence, int token) {
         double gap = gapToReference(sequence, token);
-        return Math.expm1(gap) - gap;
+        return (Math.expm1(gap) - gap) * (corrected ? ImportanceRatio.of(sequence, token) : 1);
     }
 
     private static double gapToReference(TokenArrays sequence, int token) {

@@ -3,6 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -29,13 +30,22 @@ public record SoftClippedRatio(
         double negativeTemperature,
 
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
-        double klCoefficient)
+        double klCoefficient,
+
+        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
+        boolean klBiasCorrection)
         implements TokenObjective {
     /** Checks every range. */
     public SoftClippedRatio {
         checkTemperature("positive-temperature", positiveTemperature);
         checkTemperature("negative-temperature", negativeTemperature);
-        new KlPenalty(klCoefficient);
+        new KlPenalty(klCoefficient, klBiasCorrection);
+    }
+
+    /** The paper's loss, without the KL bias correction. */
+    public SoftClippedRatio(
+            Aggregation aggregation, double positiveTemperature, double negativeTemperature, double klCoefficient) {
+        this(aggregation, positiveTemperature, negativeTemperature, klCoefficient, false);
     }
 
     @Override
@@ -63,6 +73,6 @@ public record SoftClippedRatio(
     }
 
     private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient);
+        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

@@ -29,7 +29,7 @@ final class TokenMetrics {
     /** What objectives of an importance ratio report: the entropy, the mean ratio, and the KL divergence if used. */
     static TokenMetrics ofRatio(KlPenalty penalty) {
         TokenMetrics metrics = new TokenMetrics().with("ratio/mean", ImportanceRatio::of);
-        return penalty.isUsed() ? metrics.with("kl", KlPenalty::divergence) : metrics;
+        return penalty.isUsed() ? metrics.with("kl", penalty::divergence) : metrics;
     }
 
     TokenMetrics with(String name, TokenMetric metric) {

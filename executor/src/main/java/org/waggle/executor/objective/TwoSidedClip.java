@@ -3,6 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
@@ -30,7 +31,10 @@ public record TwoSidedClip(
         double ratioCap,
 
         @Default("0") @Doc("KL coefficient (beta), >= 0; 0 needs no reference model.")
-        double klCoefficient)
+        double klCoefficient,
+
+        @Later @Default("false") @Doc(KlPenalty.BIAS_CORRECTION)
+        boolean klBiasCorrection)
         implements TokenObjective {
     /** Checks every range. */
     public TwoSidedClip {
@@ -40,7 +44,13 @@ public record TwoSidedClip(
                 "ratio-cap",
                 ratioCap,
                 "must be > 1, the importance ratio of an unchanged policy");
-        new KlPenalty(klCoefficient);
+        new KlPenalty(klCoefficient, klBiasCorrection);
+    }
+
+    /** The paper's loss, without the KL bias correction. */
+    public TwoSidedClip(
+            Aggregation aggregation, double clipLow, double clipHigh, double ratioCap, double klCoefficient) {
+        this(aggregation, clipLow, clipHigh, ratioCap, klCoefficient, false);
     }
 
     @Override
@@ -75,6 +85,6 @@ public record TwoSidedClip(
     }
 
     private KlPenalty penalty() {
-        return new KlPenalty(klCoefficient);
+        return new KlPenalty(klCoefficient, klBiasCorrection);
     }
 }

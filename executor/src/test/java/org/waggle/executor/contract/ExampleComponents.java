@@ -15,6 +15,7 @@ import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.InformativeTokens;
 import org.waggle.executor.advantage.LeaveOneOut;
+import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
 import org.waggle.executor.advantage.RunningMean;
 import org.waggle.executor.advantage.SignWeighted;
@@ -221,7 +222,9 @@ final class ExampleComponents {
             new GroupMean(GroupMean.Deviation.NONE, 1e-4),
             new GroupMean(GroupMean.Deviation.SAMPLE, 1e-4),
             new GroupMean(GroupMean.Deviation.POPULATION, 1e-6),
+            new GroupMean(GroupMean.Deviation.BATCH, 1e-4),
             new LeaveOneOut(),
+            new MaskTruncated(new LeaveOneOut()),
             new NoAdvantage(),
             new BatchMean(1e-8),
             new ConstantBaseline(0.5),
@@ -236,6 +239,8 @@ final class ExampleComponents {
             new TwoSidedClip(Aggregation.TOKEN_MEAN, 0.2, 0.2, 1.5, 0),
             new TwoSidedClip(Aggregation.SEQUENCE_MEAN, 0.2, 0.3, 1.15, 0.04),
             new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.5, 0.5, 0.04),
+            new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0.5, true),
+            new ClippedSequenceRatio(Aggregation.SEQUENCE_MEAN, 0.5, 0.5, 0.5, true, false),
             new ClippedWeight(Aggregation.TOKEN_MEAN, 1.2, 0.04),
             new SoftClippedRatio(Aggregation.SEQUENCE_MEAN, 1, 1.05, 0.04),
             new EntropyBonus(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 0.01, Aggregation.SEQUENCE_MEAN),
@@ -243,6 +248,7 @@ final class ExampleComponents {
             new EntropySft(0.2, 1),
             new BradleyTerry(),
             new BradleyTerry(3),
+            new BradleyTerry(1, 0.1),
             new Contrastive(new BradleyTerry(), 0.5, 0.5, 0.05),
             new MetaRm(new BradleyTerry(), 0.1),
             new BinaryCrossEntropy(),
