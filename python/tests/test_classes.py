@@ -142,6 +142,25 @@ def test_a_peft_config_keeps_pefts_defaults():
     assert trainer.getOrDefault("lora") == {"rank": 8, "alpha": 8}
 
 
+def test_a_peft_config_is_read_as_scripts_write_it():
+    from peft import LoraConfig
+
+    for options, keys in [
+        ({"target_modules": ["v_proj", "c_attn"], "bias": "none"}, {"targets": "any-of c_attn v_proj"}),
+        ({"target_modules": ".*(q|v)_proj"}, {"targets": "matching .*(q|v)_proj"}),
+        ({"use_rslora": True, "modules_to_save": ["score"]}, {"alpha": 16}),
+        ({"init_lora_weights": "gaussian"}, {"init": "gaussian"}),
+    ]:
+        config, expected = LoraConfig(r=4, **options), {"rank": 4, "alpha": 8, "targets": "query-value"} | keys
+        for given in (config, config.to_dict(), expected):
+            assert waggle.Sft(peft_config=given).getOrDefault("lora") == expected
+    lacking = LoraConfig(
+        bias="all", init_lora_weights=False, target_modules=["q_proj"], layers_to_transform=0, modules_to_save=["lm_head"]
+    )
+    with pytest.raises(waggle.Error, match=r"bias .*init_lora_weights .*layers_to_transform .*modules_to_save \(only a score"):
+        waggle.Sft(peft_config=lacking)
+
+
 def test_a_bitsandbytes_config_must_be_nf4():
     from transformers import BitsAndBytesConfig
 

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import difflib
 import re
 import warnings
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from waggle._params import ArgumentError, plain
+from waggle._params import ArgumentError
 
 _POINTERS = {
     "args|config": "pass the config's fields as keywords, such as learning_rate=1e-5",
@@ -26,7 +25,7 @@ _POINTERS = {
     "delta": 'set objective={"type": "two-sided-clip", "ratio_cap": ...}',
     "entropy_coef": 'set objective={"type": "entropy-bonus", "coefficient": ...}',
     "top_entropy_quantile": 'set advantage="top-entropy-tokens"',
-    "mask_truncated_completions": 'truncated completions are trained on; add the reward "finished" to penalize them',
+    "mask_truncated_completions": 'set advantage="mask-truncated"',
     "ref_model.*|sync_ref_model": 'the reference is the initial model, or reference={"type": "periodic", "every_steps": ...}',
     "max_prompt_length|max_seq_length|truncation_mode": "set max_length; longer rows are dropped, not truncated",
     "max_new_tokens|generation_kwargs|repetition_penalty": "use max_completion_length, temperature, top_p, top_k, min_p",
@@ -50,9 +49,6 @@ _POINTERS = {
     "push_to_hub|hub_.*": "call model.save(path) and upload that folder",
 }
 
-_LORA_KEYS = {"r": "rank", "lora_alpha": "alpha", "target_modules": "targets"}
-_LORA_METADATA = {"task_type", "base_model_name_or_path", "revision", "inference_mode", "peft_version", "auto_mapping"}
-
 
 def pointer(keyword: str) -> str | None:
     """Returns what an estimator has in place of a TRL setting."""
@@ -73,26 +69,6 @@ def unknown_keywords(
     return ArgumentError("\n  ".join([f"Unknown keywords of {owner}:", *map(described, keywords)]))
 
 
-def lora(value: Any) -> Any:
-    """Converts a peft.LoraConfig, or a dict with its names, to an adapter's keys. A bool or a rank stays."""
-    if type(value).__name__ == "LoraConfig":
-        value = _fields(value)
-    if isinstance(plain(value), int):
-        return plain(value)
-    if not isinstance(value, Mapping):
-        raise ArgumentError(f"Invalid lora: a {type(value).__name__} (must be True, a rank, a dict or a peft.LoraConfig)")
-    keys = {_LORA_KEYS.get(key, str(key)): plain(item) for key, item in value.items() if key not in _LORA_METADATA}
-    if keys.pop("lora_dropout", 0):
-        warnings.warn("lora_dropout has no effect: Waggle trains without dropout", stacklevel=2)
-    # As in PEFT, the model's layers decide whether their matrices are transposed.
-    keys.pop("fan_in_fan_out", None)
-    if keys.get("targets") == "all-linear":
-        del keys["targets"]
-    if unsupported := sorted(keys.keys() - {"type", *_LORA_KEYS.values()}):
-        raise ArgumentError(f"Unsupported LoRA options: {', '.join(unsupported)} (supported: {', '.join(_LORA_KEYS)})")
-    return keys
-
-
 def quantization(value: Any) -> str:
     """Converts a transformers.BitsAndBytesConfig, or a dict with its names, to "nf4". A name stays."""
     if isinstance(value, str):
@@ -111,9 +87,3 @@ def quantization(value: Any) -> str:
     if keys.get("bnb_4bit_use_double_quant"):
         warnings.warn("bnb_4bit_use_double_quant has no effect: Waggle keeps the scales in float32", stacklevel=2)
     return "nf4"
-
-
-def _fields(config: Any) -> dict[str, Any]:
-    defaults = dataclasses.asdict(type(config)())
-    fields = {key: value for key, value in dataclasses.asdict(config).items() if key in _LORA_KEYS or value != defaults[key]}
-    return fields | {"target_modules": config.target_modules or "query-value"}

@@ -21,7 +21,7 @@ from pyspark.ml.param import Param
 from pyspark.ml.util import DefaultParamsReader, MLReadable, MLWritable, MLWriter
 from pyspark.sql import DataFrame, SparkSession
 
-from waggle import _environments, _functions, _rewards, _trl
+from waggle import _environments, _functions, _peft, _rewards, _trl
 from waggle._environments import Environment, with_prompts
 from waggle._images import image_column
 from waggle._jvm import java, translated
@@ -95,7 +95,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     environment_factory = param("environment_factory", "Creates an environment's instances.", _environments.checked_factory)
     environment = param("environment", "An environment's type or keys.", _environments.checked_keys)
     max_tool_calling_iterations = param("max_tool_calling_iterations", "Turns whose tool calls are run.")
-    lora = param("lora", CommonSettings.lora.doc, _trl.lora)
+    lora = param("lora", CommonSettings.lora.doc, _peft.adapter)
     peft_config = alias("lora")
     quantization = param("quantization", CommonSettings.quantization.doc, _trl.quantization)
     quantization_config = alias("quantization")

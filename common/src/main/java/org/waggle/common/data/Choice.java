@@ -20,8 +20,7 @@ public enum Choice {
     /** How a model is given prompts. */
     PROMPTS("chat if the model has a chat template, a diffusion checkpoint's own guidance, else plain"),
     /** Modules that LoRA adapts. */
-    LORA_TARGETS(
-            "the model's linear layers except heads and routers; for query-value, its query and value projections"),
+    LORA_TARGETS("the model's linear layers except heads and routers, or those that the given rule selects"),
     /** Lanes of gradients and of rollouts. */
     LANES("one per GPU executor, or one per 8 cores of a CPU executor"),
     /** Threads of a lane. */

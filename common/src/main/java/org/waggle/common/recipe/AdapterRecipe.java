@@ -32,9 +32,28 @@ public sealed interface AdapterRecipe extends Component {
 
             @Auto(Choice.LORA_TARGETS)
             @Doc(
-                    "Target modules by the model's own names, such as [q_proj, v_proj] or [attn.c_proj]; or all-linear, or query-value.")
-            List<String> targets)
+                    "Target modules by the model's own names, such as [q_proj, v_proj] or [attn.c_proj]; or"
+                            + " all-linear, query-value, any-of NAME NAME … (skips those that the model lacks) or matching REGEX.")
+            List<String> targets,
+
+            @Later
+            @Default("uniform")
+            @Doc("Initialization of A: uniform (Kaiming), or gaussian with standard deviation 1 / rank. B starts at 0.")
+            Init init)
             implements AdapterRecipe {
+        /** The distribution of A's initial values. */
+        public enum Init {
+            /** Uniform within ±1 / √columns, PEFT's default. */
+            UNIFORM,
+            /** Normal with standard deviation 1 / rank. */
+            GAUSSIAN
+        }
+
+        /** An adapter with the uniform initialization. */
+        public Lora(int rank, double alpha, List<String> targets) {
+            this(rank, alpha, targets, Init.UNIFORM);
+        }
+
         /** Checks every range. */
         public Lora {
             Check.that(rank >= 1, "rank", rank, "must be >= 1");

@@ -87,7 +87,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
     private Optional<YamlNode> loraTargets(Undecided key, String selection) {
         return at(key.path().replaceFirst("adapter\\.targets$", "path"))
                 .map(around::checkpoint)
-                .map(model -> selection.equals("query-value") ? model.queryValueLayers() : model.linearLayers())
+                .map(model -> model.loraTargets().apply(selection))
                 .map(names ->
                         names.stream().<YamlNode>map(name -> text(name, key)).toList())
                 .map(names -> new YamlNode.Items(new ArrayList<>(names), place(key)));

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import org.waggle.common.data.Choice;
 
 /** What a short recipe leaves to the place where it runs, and to the files that it names. */
@@ -26,8 +27,7 @@ public interface Surroundings {
      * @param hiddenSize width of its residual stream
      * @param isAdapter whether the folder holds an adapter; the numbers are then those of its base
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or the usual steps
-     * @param linearLayers names of the modules that LoRA adapts by default
-     * @param queryValueLayers names of its query and value projections
+     * @param loraTargets gives the module names for a selection such as {@code all-linear}
      */
     record Checkpoint(
             long parameters,
@@ -35,8 +35,7 @@ public interface Surroundings {
             int hiddenSize,
             boolean isAdapter,
             int defaultTokens,
-            List<String> linearLayers,
-            List<String> queryValueLayers) {}
+            Function<String, List<String>> loraTargets) {}
 
     /** Where the run will be. */
     Cluster cluster();

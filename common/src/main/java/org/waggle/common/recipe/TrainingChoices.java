@@ -22,7 +22,7 @@ import org.waggle.common.spi.Reward;
 record TrainingChoices(Choices recipe, Undecided key) {
     private static final Map<Choice, Pattern> ARGUMENTS = Map.of(
             Choice.LEARNING_RATE, Pattern.compile("^auto (\\d{1,9}(\\.\\d{1,18})?([eE]-?\\d{1,2})?)$"),
-            Choice.LORA_TARGETS, Pattern.compile("^(all-linear|query-value)$"),
+            Choice.LORA_TARGETS, Pattern.compile("^(all-linear|query-value|(?:any-of|matching) (?s:.+))$"),
             Choice.VERDICT, Pattern.compile("^auto ([a-z-]+)$"));
 
     /** Returns the value that a choice starts from, as in {@code auto 2e-5}; empty if it has none or takes none. */

@@ -36,7 +36,7 @@ import org.waggle.driver.spark.PromisedCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.store.RolloutTable;
-import org.waggle.executor.model.LoraTargets;
+import org.waggle.executor.model.LoraSelection;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.policy.MediaShape;
@@ -132,7 +132,6 @@ public final class RunSurroundings implements Surroundings {
     public Checkpoint checkpoint(String folder) {
         return checkpoints.computeIfAbsent(folder, path -> {
             ModelSpec model = ModelSource.resolve(storage, path).folder().spec();
-            LoraTargets targets = LoraTargets.of(model.shape());
             return new Checkpoint(
                     model.shape().layout().size(),
                     ChatTemplate.of(model.files()).isPresent(),
@@ -141,8 +140,7 @@ public final class RunSurroundings implements Surroundings {
                     model.media()
                             .map(MediaShape::usualSteps)
                             .orElse(model.shape().maxPositions() / 2),
-                    targets.allLinear(),
-                    targets.queryAndValue());
+                    selection -> new LoraSelection(model.shape(), selection).targets());
         });
     }
 

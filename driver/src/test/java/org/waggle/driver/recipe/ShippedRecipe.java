@@ -25,8 +25,9 @@ public record ShippedRecipe(Path file) implements Surroundings {
             576,
             false,
             4096,
-            List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"),
-            List.of("q_proj", "v_proj"));
+            selection -> selection.equals("query-value")
+                    ? List.of("q_proj", "v_proj")
+                    : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"));
 
     static final Path FOLDER = Path.of("..", "recipes");
     static final ComponentRegistry REGISTRY = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());

@@ -7,9 +7,8 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * A new adapter, which changes nothing yet: A uniform within 1 / √columns, as PEFT draws it, B zero, and what it has
- * whole as the base has it. A value is keyed by its parameter's name and place, so any cut into shards gives the same
- * adapter.
+ * A new adapter, which changes nothing yet: A by its {@link Lora.Init}, B zero, and what it has whole as the base has
+ * it. A value is keyed by its parameter's name and place, so any cut into shards gives the same adapter.
  *
  * @param shape the model
  * @param lora the adapter
@@ -30,8 +29,12 @@ public record RandomAdapter(ModelShape shape, Lora lora, InitialWeights base, Se
                 double bound = 1 / Math.sqrt(parameter.shape().get(1));
                 Seed name = seed.at(parameter.name());
                 for (long i = begin; i < end; i++) {
-                    double uniform = name.at(i - parameter.offset()).uniform();
-                    values[(int) (i - from)] = (float) (bound * (2 * uniform - 1));
+                    Seed draw = name.at(i - parameter.offset());
+                    values[(int) (i - from)] = (float)
+                            switch (lora.init()) {
+                                case UNIFORM -> bound * (2 * draw.uniform() - 1);
+                                case GAUSSIAN -> draw.normal() / lora.rank();
+                            };
                 }
             }
             if (parameter.isValueHead() && begin < end) {

@@ -1,19 +1,25 @@
 package org.waggle.executor.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.ModelShape;
 
 class LoraTargetsTest {
     private static LoraTargets of(String type) {
+        return LoraTargets.of(shape(type));
+    }
+
+    private static ModelShape shape(String type) {
         String config = """
                 {"model_type": "%s", "vocab_size": 8, "hidden_size": 48, "intermediate_size": 8, "num_hidden_layers": 2,
                  "num_attention_heads": 4, "max_position_embeddings": 8}""".formatted(type);
-        return LoraTargets.of(ModelConfig.read(config, "config.json"));
+        return ModelConfig.read(config, "config.json");
     }
 
     @ParameterizedTest
@@ -29,6 +35,33 @@ class LoraTargetsTest {
     void defaultsUseTheModelsOwnNames(String type, String queryAndValue, String allLinear) {
         assertThat(String.join(" ", of(type).queryAndValue())).isEqualTo(queryAndValue);
         assertThat(String.join(" ", of(type).allLinear())).isEqualTo(allLinear);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "llama, any-of q_proj v_proj query_key_value, q_proj v_proj",
+        "llama, any-of model.layers.0.mlp.up_proj 1.mlp.up_proj, up_proj",
+        "llama, matching .*(q|v)_proj, q_proj v_proj",
+        "gpt2, matching .*\\.attn\\..*, attn.c_proj c_attn",
+        "bert, any-of dense q_proj, dense"
+    })
+    void aRuleSelectsTheModulesThatTheModelHas(String type, String rule, String targets) {
+        assertThat(String.join(" ", new LoraSelection(shape(type), rule).targets()))
+                .isEqualTo(targets);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "any-of q_proj lm_head, lm_head cannot be adapted",
+        "matching .*(q_proj|embed_tokens), model.embed_tokens cannot be adapted",
+        "any-of query_key_value, must select at least one of [down_proj",
+        "matching q_proj, whose full names are like model.layers.0.",
+        "matching .*\\.0\\..*q_proj, leaves out model.layers.1.self_attn.q_proj",
+        "matching (q, must be a regular expression: Unclosed group"
+    })
+    void aRuleThatCannotBeFollowedIsRefused(String rule, String reason) {
+        assertThatThrownBy(new LoraSelection(shape("llama"), rule)::targets)
+                .hasMessageContainingAll("Invalid LoRA targets: " + rule, reason);
     }
 
     @Test

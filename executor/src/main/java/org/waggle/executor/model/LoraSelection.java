@@ -1,0 +1,93 @@
+package org.waggle.executor.model;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+
+/**
+ * Resolves the forms of PEFT's {@code target_modules} to the targets that a recipe stores.
+ *
+ * @param shape the model
+ * @param rule {@code all-linear}, {@code query-value}, {@code any-of NAME NAME …}, or {@code matching REGEX}, which
+ *     must match a module's full name
+ */
+public record LoraSelection(ModelShape shape, String rule) {
+    /**
+     * Returns the sorted targets.
+     *
+     * @throws RunException if the rule selects nothing, a module that cannot be adapted, or only some of the layers
+     */
+    public List<String> targets() {
+        LoraTargets linear = LoraTargets.of(shape);
+        String[] parts = rule.split(" ", 2);
+        return switch (parts[0]) {
+            case "all-linear" -> linear.allLinear();
+            case "query-value" -> linear.queryAndValue();
+            case "any-of" -> anyOf(linear, List.of(parts[1].split("[ ,]+", -1)));
+            case "matching" -> matching(linear, parts[1]);
+            default -> throw invalid("must be all-linear, query-value, any-of NAMES or matching REGEX");
+        };
+    }
+
+    private List<String> anyOf(LoraTargets linear, List<String> names) {
+        requireLinear(endsWithAny(names.stream()
+                .filter(name -> linear.modules().stream().noneMatch(endsWithAny(List.of(name))))
+                .toList()));
+        return shortened(linear, endsWithAny(names));
+    }
+
+    private List<String> matching(LoraTargets linear, String regex) {
+        try {
+            Predicate<String> matches = Pattern.compile(regex).asMatchPredicate();
+            requireLinear(matches);
+            return shortened(linear, matches);
+        } catch (PatternSyntaxException e) {
+            throw invalid("must be a regular expression: " + e.getDescription());
+        }
+    }
+
+    /** PEFT would adapt embeddings and the LM head, so they must not be skipped like modules that the model lacks. */
+    private void requireLinear(Predicate<String> selects) {
+        Stream<String> others = shape.layout().parameters().stream()
+                .filter(parameter -> parameter.shape().size() > 1 && !parameter.isLinear() && !parameter.isValueHead())
+                .map(Parameter::module);
+        // A tied head has no parameter of its own.
+        Stream.concat(others, shape.hasLmHead() ? Stream.of("lm_head") : Stream.empty())
+                .filter(selects)
+                .findFirst()
+                .ifPresent(module -> {
+                    throw invalid("%s cannot be adapted; leave it out, or train all weights".formatted(module));
+                });
+    }
+
+    private List<String> shortened(LoraTargets linear, Predicate<String> selects) {
+        Set<String> selected = linear.modules().stream().filter(selects).collect(Collectors.toSet());
+        if (selected.isEmpty()) {
+            throw invalid("must select at least one of %s, whose full names are like %s"
+                    .formatted(linear.allLinear(), linear.modules().get(0)));
+        }
+        List<String> targets = linear.ofAdapter(selected, List.of());
+        linear.modules().stream()
+                .filter(endsWithAny(targets).and(selects.negate()))
+                .findFirst()
+                .ifPresent(module -> {
+                    throw invalid("must select the same modules in every layer, but leaves out " + module);
+                });
+        return targets;
+    }
+
+    private static Predicate<String> endsWithAny(List<String> names) {
+        return module -> names.stream().anyMatch(name -> ("." + module).endsWith("." + name));
+    }
+
+    private RunException invalid(String reason) {
+        return RunException.input("Invalid LoRA targets: %s (%s)", rule, reason);
+    }
+}
