@@ -1,0 +1,169 @@
+"""Translates the fields that choose the loss, the advantage and the reference model."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from waggle.trl._fields import honored, refused, without_effect
+from waggle.trl._plan import Plan
+
+Keys = dict[str, Any]
+
+_SFT_LOSSES = dict.fromkeys(("nll", "chunked_nll"), "cross-entropy")
+_DPO_LOSSES: dict[str, Keys] = {
+    "sigmoid": {"type": "dpo"},
+    "sigmoid_norm": {"type": "dpo", "length-normalized": True},
+    "ipo": {"type": "ipo"},
+    "hinge": {"type": "hinge"},
+}
+_AGGREGATIONS = {
+    "dapo": "token-mean",
+    "grpo": "sequence-mean",
+    "dr_grpo": "fixed-length-mean",
+    "bnpo": "token-mean",
+    "cispo": "token-mean",
+    "sapo": "sequence-mean",
+}
+_LEVELS = {"token": "clipped-ratio", "sequence": "clipped-sequence-ratio"}
+_DEVIATIONS = {"group": "sample", "batch": "batch", "none": "none"}
+
+FIELDS = (
+    honored("loss_type", "`nll`", "sft"),
+    honored("loss_type", "one of `sigmoid`, `sigmoid_norm`, `ipo` and `hinge`", "dpo"),
+    honored("loss_type", "`dapo`, `grpo`, `dr_grpo`, `cispo`, `sapo`; `bnpo` without gradient accumulation", "grpo"),
+    honored("beta", "`objective.beta`", "dpo"),
+    honored("beta use_bias_correction_kl", "`objective.kl-coefficient` and `.kl-bias-correction`", "grpo"),
+    honored("beta", "`advantage.kl-coefficient`, a penalty in the reward", "rloo"),
+    honored("center_rewards_coefficient", "`objective.center-coefficient`"),
+    honored("epsilon epsilon_high delta", "`objective.clip-low`, `.clip-high` and `.ratio-cap`"),
+    honored("sapo_temperature_pos sapo_temperature_neg", "the objective `soft-clipped-ratio`"),
+    honored("importance_sampling_level", "`sequence` is `clipped-sequence-ratio`; not with `cispo`, `sapo` or `delta`"),
+    honored("scale_rewards", "`advantage.divide-by-std`"),
+    honored("mask_truncated_completions", "the advantage `mask-truncated`"),
+    honored("top_entropy_quantile", "the advantage `top-entropy-tokens`"),
+    honored("entropy_coef", "the objective `entropy-bonus`; not with `top_entropy_quantile`"),
+    honored("sync_ref_model ref_model_sync_steps ref_model_mixup_alpha", "`reference: periodic`; alpha must be 1"),
+    honored("disable_dropout", "dropout is always off; a model that would have it gets a warning"),
+    honored("router_aux_loss_coef", "only 0; a model whose own coefficient would apply gets a warning"),
+    without_effect("label_smoothing_factor", "only SFT reads it", "dpo reward grpo rloo"),
+    without_effect(
+        "label_smoothing discopop_tau f_alpha_divergence_coef vespo_k_pos vespo_lambda_pos vespo_k_neg vespo_lambda_neg"
+        " entropy_coef_min entropy_coef_max entropy_coef_delta entropy_target",
+        "TRL reads them only for losses that are refused",
+    ),
+    refused("label_smoothing_factor", "remove it; regularize with `weight_decay` or LoRA", "sft"),
+    refused("neftune_noise_alpha", "remove it; regularize with `weight_decay` or LoRA"),
+    refused("loss_weights", "use a single loss; `waggle.Dpo` adds an SFT term with the objective's `nll_coefficient`"),
+    refused("ld_alpha", 'use `loss_type="sigmoid_norm"` against length bias'),
+    refused("f_divergence_type", 'use `"reverse_kl"`'),
+    refused("use_weighting", "remove it to weight all pairs equally"),
+    refused("multi_objective_aggregation", 'use `"sum_then_normalize"`, and balance the rewards with `reward_weights`'),
+    refused("use_adaptive_entropy", "use a constant `entropy_coef`"),
+    refused("off_policy_mask_threshold", "limit off-policy updates with `epsilon` or `delta`"),
+    refused("normalize_advantages", 'remove it, or use `GRPOTrainer` with `scale_rewards="batch"`'),
+    refused("reward_clip_range", "clip in the reward function"),
+)
+
+
+def translate(plan: Plan) -> None:
+    """Sets the objective and the reference, and in RL the advantage and the selector."""
+    args = plan.args
+    objective = {"sft": _sft, "dpo": _dpo, "reward": _reward, "grpo": _grpo, "rloo": _rloo}[plan.kind]
+    plan.settings["phases[0].objective"] = objective(plan)
+    if plan.is_online:
+        plan.settings["phases[0].advantage"] = _advantage(plan)
+        # Groups with equal rewards have no advantage, but TRL counts them in the mean and in the KL penalty.
+        plan.settings["phases[0].selector"] = "all"
+    if getattr(args, "sync_ref_model", False):
+        _synchronize_reference(plan)
+    if getattr(args, "router_aux_loss_coef", None):
+        plan.refuse("router_aux_loss_coef", "set it to 0; there is no load-balancing loss")
+
+
+def _choice(plan: Plan, name: str, choices: Mapping[str, str]) -> str | None:
+    """Looks up a field's value, and refuses one that is not listed."""
+    choice = choices.get(str(getattr(plan.args, name)))
+    if choice is None:
+        plan.refuse(name, f"use one of {', '.join(choices)}")
+    return choice
+
+
+def _sft(plan: Plan) -> Keys:
+    return {"type": _choice(plan, "loss_type", _SFT_LOSSES)}
+
+
+def _dpo(plan: Plan) -> Keys:
+    losses = plan.args.loss_type
+    if len(losses) != 1 or losses[0] not in _DPO_LOSSES:
+        plan.refuse("loss_type", f"use exactly one of {', '.join(_DPO_LOSSES)}")
+        return {}
+    return _DPO_LOSSES[losses[0]] | {"beta": plan.args.beta}
+
+
+def _reward(plan: Plan) -> Keys:
+    return {"type": "bradley-terry", "center-coefficient": plan.args.center_rewards_coefficient or 0}
+
+
+def _rloo(plan: Plan) -> Keys:
+    return {"type": "clipped-sequence-ratio", "length-normalized": False, **_clip_range(plan.args)}
+
+
+def _grpo(plan: Plan) -> Keys:
+    args = plan.args
+    if args.loss_type == "bnpo" and (args.gradient_accumulation_steps, args.num_devices) != (1, 1):
+        plan.refuse("loss_type", 'use "dapo", which averages over the tokens of the update instead of each micro-batch')
+    loss = _surrogate(plan) | {
+        "aggregation": _choice(plan, "loss_type", _AGGREGATIONS),
+        "kl-coefficient": args.beta,
+        "kl-bias-correction": args.use_bias_correction_kl,
+    }
+    if args.importance_sampling_level == "sequence" and loss["type"] != _LEVELS["sequence"]:
+        plan.refuse("importance_sampling_level", 'use "token" with cispo, sapo or delta')
+    if not args.entropy_coef:
+        return loss
+    if args.top_entropy_quantile < 1:
+        plan.refuse("entropy_coef", "set either this or top_entropy_quantile")
+    return {"type": "entropy-bonus", "coefficient": args.entropy_coef, "objective": loss}
+
+
+def _surrogate(plan: Plan) -> Keys:
+    args, clipped = plan.args, _choice(plan, "importance_sampling_level", _LEVELS)
+    if args.loss_type == "cispo":
+        return {"type": "clipped-weight", "ratio-cap": args.epsilon_high}
+    if args.loss_type == "sapo":
+        return {
+            "type": "soft-clipped-ratio",
+            "positive-temperature": args.sapo_temperature_pos,
+            "negative-temperature": args.sapo_temperature_neg,
+        }
+    if args.delta is not None:
+        return {"type": "two-sided-clip", "ratio-cap": args.delta, **_clip_range(args)}
+    return {"type": clipped, **_clip_range(args)}
+
+
+def _clip_range(args: Any) -> Keys:
+    return {"clip-low": args.epsilon, "clip-high": args.epsilon if args.epsilon_high is None else args.epsilon_high}
+
+
+def _advantage(plan: Plan) -> Keys:
+    args = plan.args
+    if plan.kind == "rloo":
+        advantage = {"type": "leave-one-out", "kl-coefficient": args.beta}
+    else:
+        advantage = {"type": "group-mean", "divide-by-std": _choice(plan, "scale_rewards", _DEVIATIONS)}
+        if args.top_entropy_quantile < 1:
+            advantage = {"type": "top-entropy-tokens", "share": args.top_entropy_quantile, "advantage": advantage}
+    return {"type": "mask-truncated", "advantage": advantage} if args.mask_truncated_completions else advantage
+
+
+def _synchronize_reference(plan: Plan) -> None:
+    args = plan.args
+    steps, rest = divmod(args.ref_model_sync_steps, plan.updates_per_step)
+    if not args.beta:
+        plan.refuse("sync_ref_model", "remove it, or set beta above 0; without a KL penalty there is no reference model")
+    elif args.ref_model_mixup_alpha != 1:
+        plan.refuse("sync_ref_model", "set ref_model_mixup_alpha=1; the policy replaces the reference and is not mixed into it")
+    elif rest:
+        plan.refuse("sync_ref_model", f"make ref_model_sync_steps a multiple of the {plan.updates_per_step} updates of a batch")
+    plan.settings["phases[0].reference"] = {"type": "periodic", "every-steps": steps}
