@@ -15,6 +15,11 @@ public interface GroupSampler extends Serializable {
     /** Returns an upper bound on the length of the prompts that it samples from, in tokens. */
     int longestPrompt(ModelSpec model, List<Sampler.Request> requests);
 
+    /** Returns an upper bound on the sequences that it keeps open at once. */
+    default int mostSequences(List<Sampler.Request> requests) {
+        return requests.stream().mapToInt(Sampler.Request::samples).sum();
+    }
+
     /**
      * Returns the groups with their completions.
      *

@@ -25,8 +25,10 @@ public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateS
             return run(policy.spec(), own.get(), version, ids, requests);
         }
         int longest = sampler.longestPrompt(policy.spec(), requests);
+        // The KV cache has a row for every slot, used or not.
+        int used = Math.max(1, Math.min(slots, sampler.mostSequences(requests)));
         try (DecodingSession session =
-                policy.decoding(slots, longest + sampler.settings().maxTokens())) {
+                policy.decoding(used, longest + sampler.settings().maxTokens())) {
             return sample(policy.spec(), new CollectedRollout(requests, session), version, ids);
         }
     }

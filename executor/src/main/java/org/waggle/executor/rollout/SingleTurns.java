@@ -9,6 +9,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.tokenizer.Prompts;
 
 /** Samples completions of one turn with a recipe's sampler, and validates them. */
@@ -26,6 +27,14 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
                 .orElse(0);
         int room = model.shape().maxPositions() - settings().maxTokens();
         return Math.max(longest, Math.min(room, longest + sampler.component().reservedTokens()));
+    }
+
+    /** A search can use any number of sequences for one completion. */
+    @Override
+    public int mostSequences(List<Sampler.Request> requests) {
+        return sampler.component() instanceof PlainSampler
+                ? GroupSampler.super.mostSequences(requests)
+                : Integer.MAX_VALUE;
     }
 
     @Override
