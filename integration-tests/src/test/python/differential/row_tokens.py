@@ -123,6 +123,16 @@ class Waggle:
         self._prompts.validate(problem)
         return self._sequences(settings, needs, problem)
 
+    def as_trl(self, row: Row, *, assistant_only: bool = False) -> list[Tokens]:
+        """Returns the sequences of a row under `preprocessing: trl`, without Spark."""
+        node, tasks = self._json.readTree(json.dumps(row)), self._root.executor.task
+        settings = self._settings(self._dataset.format.DatasetFormats.inferred(self._dataset.schema.Schema().add(node)), "rows")
+        rules = tasks.Preprocessing.Trl(True, assistant_only, True, tasks.Packing.NONE, tasks.Packing.NONE)
+        needs = self._needs(row)
+        reader = self._dataset.validation.TrlReader(settings, rules, needs)
+        stored = self._root.executor.tokenizer.MaskedTokens.store(reader.sequences(node, self._prompts), reader.problem(node))
+        return self._sequences(settings, needs, stored)
+
     def of_source(self, spark: Any, source: Any, first: Row, snapshot: str) -> list[list[Tokens]]:
         """Returns the sequences of each row of a DataFrame or a file, after they went through a snapshot."""
         look = self._dataset.source
@@ -143,7 +153,7 @@ class Waggle:
             pair = self._replies.pair(problem, settings.preference(problem, self._seed))
             return [self._tokens(pair.get(side)) for side in range(pair.size())]
         if needs.reply():
-            return [self._tokens(self._replies.conversation(problem, settings.demonstration(problem, self._seed)))]
+            return [self._tokens(self._replies.demonstration(problem, settings.demonstration(problem, self._seed)).get(0))]
         return [[(token, False) for token in self._list(self._prompts.tokens(problem))]]
 
     def _tokens(self, sequence: Any) -> Tokens:

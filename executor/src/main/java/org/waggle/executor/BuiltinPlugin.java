@@ -1,5 +1,6 @@
 package org.waggle.executor;
 
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
@@ -237,6 +238,8 @@ public final class BuiltinPlugin implements Plugin {
                 .add(HeldOut.class, "files", HeldOut.Files.class)
                 .add(HeldOut.class, "table", HeldOut.Rows.class)
                 .add(Decontamination.class, "none", Decontamination.None.class)
-                .add(Decontamination.class, "n-grams", Decontamination.NGrams.class);
+                .add(Decontamination.class, "n-grams", Decontamination.NGrams.class)
+.add(Preprocessing.class, "standard", Preprocessing.Standard.class)
+.add(Preprocessing.class, "trl", Preprocessing.Trl.class);
     }
 }

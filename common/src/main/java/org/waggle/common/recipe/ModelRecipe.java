@@ -144,11 +144,22 @@ public sealed interface ModelRecipe extends Serializable {
             @Doc(
                     "Quantization of the frozen linear layers: nf4 (4 bits; training needs an adapter), none, or auto (as the"
                             + " folder is stored, or its adapter was trained).")
-            Quantization quantization)
+            Quantization quantization,
+
+            @Later @Default("''") @Doc("Padding token in place of the tokenizer's. A reward model scores the last token that is not padding. Saved with the model.")
+            String padToken,
+
+            @Later @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
+            String chatTemplate)
             implements ModelRecipe {
         /** Checks that a path is there. */
         public Pretrained {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
+        }
+
+        /** Keeps the tokenizer's padding token and chat template. */
+        public Pretrained(String path, PromptRecipe prompts, AdapterRecipe adapter, EncoderInput input, boolean truncate, String eosToken, Quantization quantization) {
+            this(path, prompts, adapter, input, truncate, eosToken, quantization, "", "");
         }
 
         /** Keeps the folder's quantization. */

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset;
 
+import org.waggle.driver.dataset.validation.PreprocessingCheck;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -69,9 +70,12 @@ public final class Datasets {
             return task;
         }
         Needs ofRows = task instanceof DerivedTask derived ? needs.of(derived) : needs;
+        if (model != null) {
+            new PreprocessingCheck(settings, ofRows, model).require(task);
+        }
         SnapshotManifest manifest = SnapshotManifest.read(new Storage(spark.hadoopConfiguration()), folder)
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder));
-        if (!manifest.counts().containsKey(Fate.TRAIN)) {
+        if (!manifest.hasTrainingExamples()) {
             throw RunException.input(
                     "Cannot train on data %s: no usable rows remain (%s)%s",
                     settings.path(),

@@ -209,7 +209,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
             return planned.longestSequence(recipe);
         }
         return DerivedTask.source(recipe.of(phase).node(model().name()).task()) instanceof RowTask dataset
-                ? Math.min(model().shape().maxPositions(), dataset.maxTokens())
+                ? Math.min(model().shape().maxPositions(), dataset.plannedTokens())
                 : 0;
     }
 

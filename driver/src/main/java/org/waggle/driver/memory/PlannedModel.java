@@ -38,7 +38,7 @@ record PlannedModel(BaseModel base, int longestPrompt) {
         }
         NodeRecipe node = view.node(model.name());
         return DerivedTask.source(node.task()) instanceof RowTask dataset
-                ? dataset.maxTokens()
+                ? dataset.plannedTokens()
                 : new FirstProblems(view, node, model).longestPrompt();
     }
 

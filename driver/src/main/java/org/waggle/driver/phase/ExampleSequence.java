@@ -41,8 +41,8 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
     /** Returns the sequences of an item of a phase. */
     static List<ExampleSequence> of(TrainingItem item, PhaseRecipe phase) {
         List<TrainingSequence> all = item.sequences();
-        return all.size() == 1
-                ? List.of(of("completion", all.get(0), phase))
+        return all.size() == 1 || phase.signals().contains(TrainingSignal.DEMONSTRATIONS)
+ ? all.stream().map(sequence -> of("completion", sequence, phase)).toList()
                 : List.of(of("chosen", all.get(0), phase), of("rejected", all.get(1), phase));
     }
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.phase;
 
+import org.waggle.executor.tokenizer.LengthLimit;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
@@ -90,7 +91,11 @@ public record PhaseExamples(
         Prompts prompts = TokenizerCache.prompts(model);
         List<String> lines = new ArrayList<>(List.of("example of phase %s, %s:".formatted(phase.name(), legend())));
         Problem first = problem(0);
-        example(0, first).forEach(sequence -> lines.add("  " + sequence.line(prompts.tokenizer())));
+        List<ExampleSequence> sequences = example(0, first);
+        sequences.stream().limit(2).forEach(sequence -> lines.add("  " + sequence.line(prompts.tokenizer())));
+        if (sequences.size() > 2) {
+            lines.add("  and %,d more in the same pack".formatted(sequences.size() - 2));
+        }
         List<Problem> probed = Stream.concat(
                         Stream.of(first),
                         indices(first.chat().isEmpty() || opensEpisodes() ? 1 : PROBED)
@@ -132,6 +137,8 @@ public record PhaseExamples(
         }
         Tokenizer tokenizer = inspection.prompts().tokenizer();
         long endless = IntStream.range(0, probed.size())
+                // The data summary counts the rows that lose their end to truncation.
+                .filter(index -> remedy.isPresent() || LengthLimit.of(probed.get(index)).isEmpty())
                 .filter(index ->
                         example(index, probed.get(index)).stream().anyMatch(sequence -> lacksStop(sequence, tokenizer)))
                 .count();

@@ -1,5 +1,6 @@
 package org.waggle.executor.gradient;
 
+import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Objects;
 import org.waggle.common.data.GroupId;
@@ -31,7 +32,12 @@ public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape s
             String text = it.demonstration(problem, seed);
             return new Demonstration(problem, Objects.requireNonNull(text, "demonstration"));
         });
-        TrainingSequence sequence = sequence(prompts, shown, seed);
+        List<TrainingSequence> sequences = sequences(prompts, shown, seed);
+        sequences.forEach(sequence -> check(sequence, shown));
+        return new TrainingItem(id, IntStream.range(0, sequences.size()).toArray(), sequences, 1, 1);
+    }
+
+    private void check(TrainingSequence sequence, Demonstration shown) {
         int maxPositions = shape.maxPositions();
         int prompt = sequence.promptTokens().length;
         if (prompt == 0 || sequence.totalLength() > maxPositions) {
@@ -39,15 +45,14 @@ public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape s
                     "Invalid SFT example: %d + %d tokens of problem %s (must fit in the context length %d)",
                     prompt, sequence.tokens().length, shown.problem().id(), maxPositions);
         }
-        return new TrainingItem(id, new int[] {0}, List.of(sequence), 1, 1);
     }
 
-    private TrainingSequence sequence(Prompts prompts, Demonstration shown, Seed seed) {
+    private List<TrainingSequence> sequences(Prompts prompts, Demonstration shown, Seed seed) {
         if (!(shape instanceof MediaShape media)) {
-            return new Replies(prompts).conversation(shown.problem(), shown.text());
+            return new Replies(prompts).demonstration(shown.problem(), shown.text());
         }
         try {
-            return media.demonstration(prompts.tokens(shown.problem()), shown.text(), seed.at("noise"));
+            return List.of(media.demonstration(prompts.tokens(shown.problem()), shown.text(), seed.at("noise")));
         } catch (RunException e) {
             throw e.withSuffix(" (problem %s)".formatted(shown.problem().id()));
         }

@@ -1,5 +1,7 @@
 package org.waggle.executor.gradient;
 
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.MaskedTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,11 +29,21 @@ public record Replies(Prompts prompts) {
      * what was said to it between doesn't.
      */
     public TrainingSequence conversation(Problem problem, String text) {
-        return sequence(prompts.conversation(problem, text));
+        return truncated(problem, prompts.conversation(problem, text));
+    }
+
+    /** Returns the sequences of an SFT example: several if it is a pack of rows. */
+    public List<TrainingSequence> demonstration(Problem problem, String text) {
+        List<TrainingSequence> stored = stored(problem);
+        return stored.isEmpty() ? List.of(conversation(problem, text)) : stored;
     }
 
     /** Returns the chosen and the rejected sequence of a pair. */
     public List<TrainingSequence> pair(Problem problem, Preference preference) {
+        List<TrainingSequence> stored = stored(problem);
+        if (!stored.isEmpty()) {
+            return stored;
+        }
         return List.of(
                 side(ReservedExtra.side(problem, ReservedExtra.CHOSEN), preference.chosen()),
                 side(ReservedExtra.side(problem, ReservedExtra.REJECTED), preference.rejected()));
@@ -42,27 +54,39 @@ public record Replies(Prompts prompts) {
         if (problem.extra().containsKey(ReservedExtra.TEMPLATE_TAIL)) {
             passages.add(new Passage(passages.remove(passages.size() - 1).tokens(), true));
         }
-        return sequence(passages);
+        return truncated(problem, passages);
     }
 
-    /** What is given first is the prompt; what follows the last thing that is said is left out. */
-    private static TrainingSequence sequence(List<Passage> passages) {
+    private List<TrainingSequence> stored(Problem problem) {
+        return MaskedTokens.storedIn(problem).stream()
+                .map(tokens -> prompts.scored(tokens).map(Replies::sequence).orElseGet(() -> sequence(tokens, tokens.firstTrained())))
+                .toList();
+    }
+
+    private static TrainingSequence truncated(Problem problem, List<Passage> passages) {
+        return LengthLimit.of(problem)
+                .map(limit -> limit.cut(upToLastTrained(passages)))
+                .map(tokens -> sequence(tokens, tokens.firstTrained()))
+                .orElseGet(() -> sequence(passages));
+    }
+
+    private static MaskedTokens upToLastTrained(List<Passage> passages) {
         int end = passages.size();
         while (!passages.get(end - 1).said()) {
             end--;
         }
-        List<Passage> rest = passages.subList(1, end);
-        int length = rest.stream().mapToInt(passage -> passage.tokens().length).sum();
-        int[] tokens = new int[length];
-        boolean[] trained = new boolean[length];
-        int place = 0;
-        for (Passage passage : rest) {
-            System.arraycopy(passage.tokens(), 0, tokens, place, passage.tokens().length);
-            Arrays.fill(trained, place, place + passage.tokens().length, passage.said());
-            place += passage.tokens().length;
-        }
-        float[] ones = new float[length];
+        return MaskedTokens.of(passages.subList(0, end));
+    }
+
+    /** The first passage is the prompt. */
+    private static TrainingSequence sequence(List<Passage> passages) {
+        return sequence(upToLastTrained(passages), passages.get(0).tokens().length);
+    }
+
+    private static TrainingSequence sequence(MaskedTokens all, int promptTokens) {
+        MaskedTokens rest = all.slice(promptTokens, all.length());
+        float[] ones = new float[rest.length()];
         Arrays.fill(ones, 1);
-        return new TrainingSequence(passages.get(0).tokens(), tokens, new float[length], ones, trained);
+        return new TrainingSequence(Arrays.copyOf(all.ids(), promptTokens), rest.ids(), new float[rest.length()], ones, rest.mask());
     }
 }

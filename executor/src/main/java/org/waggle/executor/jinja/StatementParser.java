@@ -65,7 +65,7 @@ final class StatementParser {
             case "call" -> call();
             case "filter" -> filter();
             case "with" -> with();
-            case "generation" -> new Statements.Block(rest("endgeneration"));
+            case "generation" -> new Statements.Generation(rest("endgeneration"));
             case "break", "continue" -> control(name.equals("break") ? Flow.BREAK : Flow.CONTINUE);
             default -> throw tokens.failure("unsupported tag '" + name + "'");
         };

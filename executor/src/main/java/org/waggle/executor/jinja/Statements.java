@@ -1,5 +1,6 @@
 package org.waggle.executor.jinja;
 
+import org.waggle.executor.jinja.Statement.Flow;
 import java.util.List;
 
 /** Statements other than loops. */
@@ -49,10 +50,14 @@ final class Statements {
         }
     }
 
-    record Block(Body body) implements Statement {
+    record Generation(Body body) implements Statement {
         @Override
         public Flow render(Scope scope, Output out) {
-            return body.render(scope, out);
+            String mark = scope.named(Template.GENERATION_MARK) instanceof String text ? text : "";
+            out.write(mark);
+            Flow flow = body.render(scope, out);
+            out.write(mark);
+            return flow;
         }
     }
 

@@ -14,6 +14,9 @@ import org.waggle.common.failure.RunException;
  * Safe for use by any number of threads.
  */
 public final class Template {
+    /** A variable, which no template can name, with a text to write before and after each {@code generation} block. */
+    public static final String GENERATION_MARK = "generation mark";
+
     private static final int LONGEST = 1_000_000;
 
     /** The deepest allowed expression takes over 4,000 frames, which can exceed the default 1 MiB once compiled. */

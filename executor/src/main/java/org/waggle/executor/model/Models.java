@@ -27,7 +27,7 @@ import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
-import org.waggle.executor.tokenizer.EosToken;
+import org.waggle.executor.tokenizer.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** The models that a recipe names. */
@@ -162,7 +162,7 @@ public final class Models {
                             new Seed(recipe.seed()).at("model").at(name))
                     : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(
-                    RewardModels.withInput(withEos(quantized(opened, pretrained), pretrained.eosToken()), pretrained),
+                    RewardModels.withInput(withTokenizer(quantized(opened, pretrained), pretrained), pretrained),
                     pretrained,
                     new Seed(recipe.seed()),
                     source);
@@ -194,17 +194,17 @@ public final class Models {
         return model;
     }
 
-    private static Model withEos(Model model, String token) {
-        if (token.isEmpty()) {
+    private static Model withTokenizer(Model model, Pretrained recipe) {
+ if (Stream.of(recipe.eosToken(), recipe.padToken(), recipe.chatTemplate()).allMatch(String::isEmpty)) {
             return model;
         }
         ModelSpec spec = model.spec();
         if (spec.media().isPresent()) {
-            throw RunException.input("Invalid eos-token: %s (only a language model has one)", token);
+            throw RunException.input("Invalid models.%s: only a language model has an eos-token, pad-token or chat-template", spec.name());
         }
         Tokenizer tokenizer =
                 TokenizerCache.prompts(spec.files(), new PromptRecipe.Plain()).tokenizer();
-        ModelSpec changed = spec.with(spec.adapter(), EosToken.replaced(spec.files(), token, tokenizer));
+        ModelSpec changed = spec.with(spec.adapter(), TokenizerEdits.applied(spec.files(), recipe, tokenizer));
         return new Model(changed, model.weights(), model.base(), model.hints());
     }
 

@@ -19,7 +19,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.ChatTemplate;
-import org.waggle.executor.tokenizer.EosToken;
+import org.waggle.executor.tokenizer.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -66,7 +66,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
             return files;
         }
         // transformers stops at the ids in the base's configuration, which a merged model would inherit.
-        return EosToken.replaced(
+        return TokenizerEdits.withEos(
                 files,
                 eos,
                 TokenizerCache.prompts(files, new PromptRecipe.Plain()).tokenizer());

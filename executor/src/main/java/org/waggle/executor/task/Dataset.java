@@ -1,5 +1,6 @@
 package org.waggle.executor.task;
 
+import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +37,9 @@ public record Dataset(
 
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
 
-        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate)
+        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
+ @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
+ @Later @Default("standard") @Doc(RowTask.PREPROCESSING) Preprocessing preprocessing)
         implements RowTask {
     /** Checks every range. */
     public Dataset {
@@ -56,6 +59,6 @@ public record Dataset(
             int maxTokens,
             Unfit tooLong,
             Unfit invalid) {
-        this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
+        this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None(), Truncation.NONE, new Preprocessing.Standard());
     }
 }

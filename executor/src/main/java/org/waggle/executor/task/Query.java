@@ -1,5 +1,7 @@
 package org.waggle.executor.task;
 
+import org.waggle.common.recipe.Later;
+import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +27,8 @@ public record Query(
 
         @Default("drop") @Doc(RowTask.TOO_LONG) Unfit tooLong,
 
-        @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid)
+        @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
+ @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
         implements RowTask {
     /** Checks every range. */
     public Query {
@@ -35,20 +38,25 @@ public record Query(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
+    /** A query whose rows are not truncated. */
+    public Query(String sql, Map<String, String> columns, Map<String, String> extract, int maxTokens, Unfit tooLong, Unfit invalid) {
+        this(sql, columns, extract, maxTokens, tooLong, invalid, Truncation.NONE);
+    }
+
     /**
      * The table that it means.
      *
      * @param rollouts a query that gives the samples
      */
     public Table over(String rollouts) {
-        return new Table("", over(rollouts, sql), columns, extract, new HeldOut.Share(0), maxTokens, tooLong, invalid);
+        return new Table("", over(rollouts, sql), columns, extract, new HeldOut.Share(0), maxTokens, tooLong, invalid, decontaminate(), truncate, preprocessing());
     }
 
     /** Returns this query reading its result's column {@code chat} as the conversation around the prompt. */
     public Query withChat() {
         Map<String, String> roles = new TreeMap<>(columns);
         roles.put(CHAT, CHAT);
-        return new Query(sql, roles, extract, maxTokens, tooLong, invalid);
+        return new Query(sql, roles, extract, maxTokens, tooLong, invalid, truncate);
     }
 
     /** A query in which {@code rollouts} is what another gives, with its {@code rollout_pairs} and {@code turns}. */

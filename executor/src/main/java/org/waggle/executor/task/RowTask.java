@@ -1,5 +1,7 @@
 package org.waggle.executor.task;
 
+import java.util.stream.Stream;
+import org.waggle.executor.tokenizer.Truncation;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -81,6 +83,12 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with an object of variables for the chat template. */
     String TEMPLATE_VARIABLES = "chat_template_kwargs";
 
+    /** Column with the token ids of a document, for {@link Preprocessing.Trl}. */
+    String INPUT_IDS = "input_ids";
+
+    /** Column with an integer by which {@link Preprocessing.Trl} sorts the rows. */
+    String ORDER = "row_order";
+
     /** Documentation of {@link #columns}. */
     String COLUMNS = "Maps roles to columns. Roles: prompt (text) or messages (a conversation), system, tools, answer"
             + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected,"
@@ -96,7 +104,13 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                     + " answer: \"#### (.+)\".";
 
     /** Documentation of {@link #maxTokens}. */
-    String MAX_TOKENS = "Maximum example length in tokens: the prompt plus any completion in the data.";
+    String MAX_TOKENS = "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit.";
+
+    /** Documentation of {@link #truncate}. */
+    String TRUNCATE = "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.";
+
+    /** Documentation of {@link #preprocessing}. */
+    String PREPROCESSING = "How rows become tokens and loss masks: by Waggle's rules, or by TRL's.";
 
     /** Documentation of {@link #tooLong}. */
     String TOO_LONG = "Action for examples that are too long: drop skips them, refuse fails the run.";
@@ -121,8 +135,31 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Which problems are never trained on. */
     HeldOut heldOut();
 
-    /** Longest problem in tokens. */
+    /** Longest problem in tokens; 0 for no limit. */
     int maxTokens();
+
+    /** Returns the lower of {@link #maxTokens} and another limit, such as a model's context length. */
+    default int maxTokensWithin(int limit) {
+        return maxTokens() == 0 ? limit : Math.min(maxTokens(), limit);
+    }
+
+    /** Returns the row length for memory estimates, which precede reading. A whole context would rarely fit. */
+    default int plannedTokens() {
+        return maxTokens() == 0 ? 1024 : maxTokens();
+    }
+
+    /** Which tokens remain of longer problems. */
+    Truncation truncate();
+
+    /** How rows become tokens. */
+    default Preprocessing preprocessing() {
+        return new Preprocessing.Standard();
+    }
+
+    /** Returns the column by which rows are sorted; empty if they are sorted by their hash. */
+    default Optional<String> orderColumn() {
+        return Optional.ofNullable(columns().get(ORDER)).filter(any -> preprocessing() instanceof Preprocessing.Trl);
+    }
 
     /** What becomes of longer ones. */
     Unfit tooLong();
@@ -160,14 +197,15 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         for (Map.Entry<String, String> entry : extract.entrySet()) {
             checkExtract(columns, entry.getKey(), entry.getValue());
         }
-        Check.that(maxTokens >= 1, "max-tokens", maxTokens, "must be >= 1");
+        Check.that(maxTokens >= 0, "max-tokens", maxTokens, "must be >= 1, or 0 for no limit");
     }
 
     /** Returns the roles in order. A document is also the prompt, as which phases other than SFT read it. */
     static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = new TreeMap<>(columns);
-        String text = all.get(TEXT);
-        if (text != null && all.size() == 1) {
+        String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));
+        if (text != null && Stream.of(PROMPT, MESSAGES, CHOSEN, COMPLETION, ANSWER).noneMatch(all::containsKey)) {
+            all.put(TEXT, text);
             all.put(PROMPT, text);
             all.remove(TEXT, TEXT);
         }

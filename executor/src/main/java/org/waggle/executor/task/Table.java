@@ -1,5 +1,6 @@
 package org.waggle.executor.task;
 
+import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +33,9 @@ public record Table(
 
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
 
-        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate)
+        @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
+ @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
+ @Later @Default("standard") @Doc(RowTask.PREPROCESSING) Preprocessing preprocessing)
         implements RowTask {
     /** Checks every range. */
     public Table {
@@ -57,7 +60,7 @@ public record Table(
             int maxTokens,
             Unfit tooLong,
             Unfit invalid) {
-        this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
+        this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None(), Truncation.NONE, new Preprocessing.Standard());
     }
 
     /** The query for a table, or what is one already; one of the two is empty. */

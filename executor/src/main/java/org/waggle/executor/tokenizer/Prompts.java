@@ -132,11 +132,20 @@ public final class Prompts {
         if (isEncoder()) {
             return reply(problem, "").get(0).tokens();
         }
-        return isChat(problem) ? tokenizer.encode(text(problem)) : standalone(problem.prompt());
+        int[] ids = isChat(problem) ? tokenizer.encode(text(problem)) : standalone(problem, "");
+        return LengthLimit.of(problem).map(limit -> limit.cutPrompt(ids)).orElse(ids);
     }
 
-    private int[] standalone(String text) {
-        return tokenizer.specialTokens().withOneBos(tokenizer.encodeSequence(text));
+    private int[] standalone(Problem problem, String completion) {
+        int[] ids = tokenizer.encodeSequence(problem.prompt() + completion);
+        return trains(problem, ReservedExtra.VERBATIM) ? ids : tokenizer.specialTokens().withOneBos(ids);
+    }
+
+    /** Splits a sequence as a reward model reads it; empty for a language model. */
+    public Optional<List<Passage>> scored(MaskedTokens sequence) {
+        int[] ids = sequence.ids();
+        return encoder.map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
+                .or(() -> pooling.map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
     }
 
     /** What the model sees of a problem, as text. */
@@ -208,7 +217,7 @@ public final class Prompts {
         return isChat(problem)
                 ? tokenizer.encode(
                         render(chat(problem, completion(problem, text)).put(GENERATION, false)))
-                : ended(standalone(problem.prompt() + text));
+                : ended(standalone(problem, text));
     }
 
     private List<Passage> trained(ObjectNode chat, IntPredicate messages) {
@@ -301,7 +310,7 @@ public final class Prompts {
     }
 
     boolean isChat(Problem problem) {
-        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT) || trains(problem, ReservedExtra.CONTINUATION);
+        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT) || trains(problem, ReservedExtra.CONTINUATION) || trains(problem, ReservedExtra.VERBATIM);
         return !isRaw && (!problem.chat().isEmpty() || (settings.isPresent() && !isRendered(problem)));
     }
 
@@ -345,18 +354,17 @@ public final class Prompts {
 
     private ObjectNode chat(Problem problem, ArrayNode completion) {
         ObjectNode chat = problem.chat().isEmpty() ? asked(problem.prompt()) : parsed(problem.chat());
-        settings.filter(recipe -> !recipe.system().isEmpty() && !beginsWithSystem(chat))
-                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, message("system", recipe.system())));
-        variables.forEach((name, value) -> put(chat, name, value));
-        put(chat, GENERATION, JsonNodeFactory.instance.booleanNode(true));
-        chat.withArray(MESSAGES).addAll(completion);
+        withSettings(chat).withArray(MESSAGES).addAll(completion);
         return usesTranscript() ? chat : ToolCalls.normalize(chat, this::render);
     }
 
-    private static void put(ObjectNode chat, String name, JsonNode value) {
-        if (!chat.has(name)) {
-            chat.set(name, value);
-        }
+    /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
+    ObjectNode withSettings(ObjectNode chat) {
+        settings.filter(recipe -> !recipe.system().isEmpty() && !beginsWithSystem(chat))
+                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, message("system", recipe.system())));
+        variables.forEach(chat::putIfAbsent);
+        chat.putIfAbsent(GENERATION, chat.booleanNode(true));
+        return chat;
     }
 
     private static ObjectNode asked(String prompt) {

@@ -37,6 +37,15 @@ public final class ReservedExtra {
     /** Value of {@link #TRAINED}: completions continue the prompt as plain text, without a chat template. */
     public static final String CONTINUATION = "continuation";
 
+    /** Value of {@link #TRAINED}: as {@link #CONTINUATION}, and a prompt that starts with BOS may get a second one. */
+    public static final String VERBATIM = "verbatim";
+
+    /** The row's {@link LengthLimit}, if it is truncated. */
+    public static final String TRUNCATION = "truncated-to";
+
+    /** The sequences that the row trains on, as {@link MaskedTokens} stores them, if the snapshot has tokenized it. */
+    public static final String TOKENS = "training-tokens";
+
     /** The steps of a completion as a JSON list of strings. */
     public static final String STEPS = "completion-steps";
 
@@ -51,13 +60,20 @@ public final class ReservedExtra {
     public static final String ROW = "source-row";
 
     /** All reserved keys. */
-    public static final Set<String> KEYS = Set.of(REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, STEPS, COLUMNS, ROW);
+    public static final Set<String> KEYS = Set.of(REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, TRUNCATION, TOKENS, STEPS, COLUMNS, ROW);
 
     private ReservedExtra() {}
 
     /** Returns the JSON value of a key, or a missing node. */
     public static JsonNode json(Problem problem, String key) {
         return Json.tree(problem.extra().getOrDefault(key, ""), key);
+    }
+
+    /** Returns the problem with a value for a key. */
+    public static Problem with(Problem problem, String key, String value) {
+        Map<String, String> extra = new TreeMap<>(problem.extra());
+        extra.put(key, value);
+        return new Problem(problem.id(), problem.prompt(), problem.chat(), problem.answer(), extra);
     }
 
     /** Returns the problem with one side of its pair, {@link #CHOSEN} or {@link #REJECTED}, as its {@link #REPLY}. */

@@ -1,5 +1,7 @@
 package org.waggle.executor.tokenizer;
 
+import ai.djl.huggingface.tokenizers.jni.CharSpan;
+import java.util.BitSet;
 import ai.djl.huggingface.tokenizers.Encoding;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -196,6 +198,25 @@ public final class Tokenizer implements AutoCloseable {
         } finally {
             Reference.reachabilityFence(this);
         }
+    }
+
+    /** As {@link #encode}, training the tokens that overlap a set of positions, counted in code points. */
+    MaskedTokens encodeMasked(String text, BitSet trained) {
+        try {
+            Encoding encoding = tokenizer.encode(text, false, false);
+            CharSpan[] spans = encoding.getCharTokenSpans();
+            return MaskedTokens.of(narrowed(encoding.getIds()), i -> spans[i] != null && overlaps(spans[i], trained));
+        } catch (RuntimeException e) {
+            throw unencodable(text, e);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    /** A tokenizer that trims offsets gives a space an empty span after it. */
+    private static boolean overlaps(CharSpan span, BitSet positions) {
+        int start = Math.max(0, Math.min(span.getStart(), span.getEnd() - 1));
+        return !positions.get(start, span.getEnd()).isEmpty();
     }
 
     private static int[] narrowed(long[] values) {

@@ -56,6 +56,28 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return passages;
     }
 
+    /**
+     * Returns the conversation with a mark before and after each assistant turn. Each turn is written as it was when it
+     * was the last, so it keeps its reasoning, as in TRL's training templates.
+     */
+    String marked(char mark) {
+        JsonNode messages = chat.path(MESSAGES);
+        String whole = upTo(messages.size(), false);
+        StringBuilder text = new StringBuilder();
+        int done = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.path(i).path("role").asText().equals("assistant")) {
+                Turn turn = turn(whole, i);
+                if (turn.begin() < done || turn.end() < turn.begin()) {
+                    throw untold(i);
+                }
+                text.append(whole, done, turn.begin()).append(mark).append(whole, turn.begin(), turn.end()).append(mark);
+                done = turn.end();
+            }
+        }
+        return text.append(whole, done, whole.length()).toString();
+    }
+
     /** What a template writes behind the end of a turn, such as a line break, is nothing that the model says. */
     private void addSaid(List<Passage> passages, int[] tokens) {
         int end = tokens.length;

@@ -35,6 +35,11 @@ public record Fingerprint(byte[] bits) {
         }
     }
 
+    /** Returns a key whose bytes sort by a position first. */
+    public Fingerprint at(long position) {
+        return new Fingerprint(ByteBuffer.wrap(bits.clone()).putLong(position ^ Long.MIN_VALUE).array());
+    }
+
     /** 64 of the bits, in hexadecimal digits. */
     public String name() {
         return HexFormat.of().formatHex(bits, 0, Long.BYTES);

@@ -69,6 +69,16 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
     Chat chat(ArrayNode messages, boolean isPrefilled) throws BadRow {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
         chat.set(RowTask.MESSAGES, messages);
+        templateInputs(row).properties().forEach(input -> chat.putIfAbsent(input.getKey(), input.getValue()));
+        if (isPrefilled) {
+            chat.put(Prefill.KEY, true);
+        }
+        return new Chat(chat.toString());
+    }
+
+    /** Returns the tools and template variables of a row. */
+    static ObjectNode templateInputs(RoleValues row) throws BadRow {
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
         JsonNode tools = row.value(RowTask.TOOLS);
         if (tools.isContainerNode()
                 || !Set.of("", "null").contains(tools.asText().strip())) {
@@ -83,10 +93,7 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
         variables.properties().stream()
                 .filter(variable -> !variable.getValue().isNull())
                 .forEach(variable -> chat.putIfAbsent(variable.getKey(), variable.getValue()));
-        if (isPrefilled) {
-            chat.put(Prefill.KEY, true);
-        }
-        return new Chat(chat.toString());
+        return chat;
     }
 
     boolean hasTemplateInputs() throws BadRow {

@@ -93,16 +93,16 @@ public record RowProblem(
         return Messages.is(messages.get(messages.size() - 1), Messages.ASSISTANT);
     }
 
-    private static String answer(RoleValues row, AnswerChoices choices) throws BadRow {
+    static String answer(RoleValues row, AnswerChoices choices) throws BadRow {
         JsonNode value = row.value(RowTask.ANSWER);
         String answer = value.isMissingNode() ? "" : row.extracted(RowTask.ANSWER, Values.shown(value));
         return choices.texts().isEmpty() ? answer : choices.answer(row, answer);
     }
 
     /** The values that rewards receive under the name of their role. */
-    private Map<String, String> extra(RoleValues row) throws BadRow {
+    static Map<String, String> extra(RoleValues row) throws BadRow {
         Map<String, String> extra = new TreeMap<>();
-        for (String role : settings.columns().keySet()) {
+        for (String role : row.settings().columns().keySet()) {
             JsonNode value = row.value(role);
             if (!READ_ELSEWHERE.contains(role) && RowTask.reachesRewards(role) && !value.isMissingNode()) {
                 extra.put(role, row.extracted(role, Values.shown(value)));

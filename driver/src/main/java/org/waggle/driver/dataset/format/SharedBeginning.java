@@ -46,7 +46,7 @@ record SharedBeginning(String text, String chosen, String rejected) {
     }
 
     /** Length of what two texts share; where that is a whole text, its last letter is left to the reply. */
-    private static int cut(String better, String worse) {
+    static int cut(String better, String worse) {
         int shorter = Math.min(better.length(), worse.length());
         int last = 0;
         int next = 0;

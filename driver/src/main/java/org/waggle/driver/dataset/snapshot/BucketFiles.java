@@ -24,6 +24,12 @@ final class BucketFiles implements AutoCloseable {
     static final String ROWS = "rows";
     static final String BYTES = "bytes";
 
+    /** The problems in a file: its rows, or their packs. */
+    static final String EXAMPLES = "examples";
+
+    /** The number of truncated rows in a file. */
+    static final String TRUNCATED = "truncated";
+
     /** Name of a column that some of the problems have no value in. */
     static final String COLUMN = "column";
 
@@ -44,16 +50,18 @@ final class BucketFiles implements AutoCloseable {
             .add(BYTES, DataTypes.LongType)
             .add(COLUMN, DataTypes.StringType)
             .add(REASON, DataTypes.StringType)
-            .add(EXAMPLE, RowPlace.KEPT);
+            .add(EXAMPLE, RowPlace.KEPT).add(EXAMPLES, DataTypes.LongType).add(TRUNCATED, DataTypes.LongType);
 
     private final Storage storage;
     private final Path folder;
+    private final Map<Fate, Packer> packers;
     private final Map<Fate, Long> counts = new EnumMap<>(Fate.class);
-    private final Map<Fate, ProblemFile> files = new EnumMap<>(Fate.class);
+    private final Map<Fate, SplitFile> files = new EnumMap<>(Fate.class);
     private final Map<String, Long> absent = new TreeMap<>();
     private final DropReasons reasons = new DropReasons();
 
-    BucketFiles(Storage storage, Path folder) {
+    BucketFiles(Storage storage, Path folder, Map<Fate, Packer> packers) {
+this.packers = packers;
         this.storage = storage;
         this.folder = folder;
     }
@@ -66,12 +74,12 @@ final class BucketFiles implements AutoCloseable {
         counts.merge(fate, 1L, Long::sum);
         if (fate.isKept()) {
             row.<String>getAs(Examined.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
-            ProblemFile file = files.get(fate);
+            SplitFile file = files.get(fate);
             if (file == null) {
-                file = ProblemFile.create(storage, path(fate, row.getAs(Examined.BUCKET)));
+                file = new SplitFile(ProblemFile.create(storage, path(fate, row.getAs(Examined.BUCKET))), packers.get(fate));
                 files.put(fate, file);
             }
-            file.write(Examined.problem(row));
+            file.add(Examined.problem(row));
         }
     }
 
@@ -80,21 +88,19 @@ final class BucketFiles implements AutoCloseable {
         List<Row> told = new ArrayList<>();
         for (Map.Entry<Fate, Long> count : counts.entrySet()) {
             Fate fate = count.getKey();
-            ProblemFile file = files.get(fate);
-            String name = file == null ? "" : file.path().getName();
-            long bytes = file == null ? 0 : file.finish();
-            told.add(RowFactory.create(fate.name(), name, count.getValue(), bytes, "", "", null));
+            SplitFile file = files.get(fate);
+told.add(file == null ? RowFactory.create(fate.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L) : file.finish(fate, count.getValue()));
         }
-        absent.forEach((column, rows) -> told.add(RowFactory.create("", "", rows, 0L, column, "", null)));
+        absent.forEach((column, rows) -> told.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
         reasons.told()
                 .forEach(reason -> told.add(RowFactory.create(
-                        Fate.INVALID.name(), "", reason.rows(), 0L, "", reason.text(), reason.example())));
+                        Fate.INVALID.name(), "", reason.rows(), 0L, "", reason.text(), reason.example(), 0L, 0L)));
         return told;
     }
 
     @Override
     public void close() {
-        files.values().forEach(ProblemFile::close);
+        files.values().forEach(SplitFile::close);
     }
 
     private Path path(Fate split, int bucket) {

@@ -1,5 +1,7 @@
 package org.waggle.driver.dataset.snapshot;
 
+import java.util.Map;
+import org.waggle.driver.dataset.validation.Fate;
 import java.io.IOException;
 import java.util.Iterator;
 import org.apache.hadoop.fs.Path;
@@ -17,16 +19,18 @@ import org.waggle.driver.dataset.validation.Examined;
  *
  * @param hadoop Hadoop's settings
  * @param folder the snapshot
+ * @param deduplicates whether to drop duplicates, and training rows that are also held out
+ * @param packers of the splits that are packed
  */
-record BucketWriter(SerializableStorage hadoop, String folder) implements MapPartitionsFunction<Row, Row> {
+record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<Fate, Packer> packers) implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
         Neighbours neighbours = new Neighbours();
-        try (BucketFiles files = new BucketFiles(hadoop.open(), new Path(folder))) {
+        try (BucketFiles files = new BucketFiles(hadoop.open(), new Path(folder), packers)) {
             while (rows.hasNext()) {
                 Row row = rows.next();
                 requireOwnBucket(row);
-                files.add(neighbours.fate(row), row);
+                files.add(deduplicates ? neighbours.fate(row) : Examined.fate(row), row);
             }
             return files.finish().iterator();
         } catch (IOException e) {

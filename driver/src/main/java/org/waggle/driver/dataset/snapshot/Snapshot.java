@@ -1,5 +1,8 @@
 package org.waggle.driver.dataset.snapshot;
 
+import java.util.EnumMap;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.Packing;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
@@ -83,7 +86,7 @@ public record Snapshot(
 
     /** Refuses names of columns that no row has. */
     private SnapshotManifest checked(SnapshotManifest manifest, Origin origin) {
-        long problems = manifest.parts().stream().mapToLong(Part::rows).sum();
+        long problems = manifest.counts().entrySet().stream().filter(count -> count.getKey().isKept()).mapToLong(Map.Entry::getValue).sum();
         List<String> empty = manifest.absent().entrySet().stream()
                 .filter(column -> column.getValue() == problems)
                 .map(Map.Entry::getKey)
@@ -221,8 +224,20 @@ public record Snapshot(
         return rows.repartition(buckets, lit(PartitionKeys.of(buckets)).apply(col(Examined.BUCKET)))
                 .sortWithinPartitions(
                         col(Examined.QUESTION), col(Examined.HELD_OUT).desc(), col(Examined.CONTENT))
-                .mapPartitions(new BucketWriter(hadoop(), folder.toString()), Encoders.row(BucketFiles.TOLD))
+                .mapPartitions(writer(folder), Encoders.row(BucketFiles.TOLD))
                 .collectAsList();
+    }
+
+    private BucketWriter writer(Path folder) {
+        Map<Fate, Packer> packers = new EnumMap<>(Fate.class);
+        for (Split split : Split.values()) {
+            Packing packing = settings.preprocessing().packingOf(split);
+            if (packing != Packing.NONE && model != null && needs.reply()) {
+                int longest = settings.maxTokensWithin(model.shape().maxPositions());
+                packers.put(split == Split.TRAIN ? Fate.TRAIN : Fate.HELD_OUT, new Packer(packing, settings.maxTokens(), longest));
+            }
+        }
+        return new BucketWriter(hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
     private SnapshotManifest manifest(List<Row> told, List<Origin> sources, List<String> fileSummary) {
@@ -235,19 +250,19 @@ public record Snapshot(
                 continue;
             }
             Fate fate = Fate.valueOf(row.getAs(BucketFiles.FATE));
-            long rows = row.getAs(BucketFiles.ROWS);
-            counts.merge(fate, rows, Long::sum);
-            if (fate.isKept()) {
+            long examples = row.getAs(BucketFiles.EXAMPLES);
+            counts.merge(fate, row.getAs(BucketFiles.ROWS), Long::sum);
+            if (examples > 0) {
                 Split split = fate == Fate.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
-                parts.add(new Part(row.getAs(BucketFiles.FILE), split, rows, row.getAs(BucketFiles.BYTES)));
+                parts.add(new Part(row.getAs(BucketFiles.FILE), split, examples, row.getAs(BucketFiles.BYTES)));
             }
         }
         parts.sort(Comparator.comparing(Part::file));
         ColumnSummary columns = new ColumnSummary(settings, needs, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
-                // Which older runs have without this key.
-                settings.toString().replace(", decontaminate=None[]", ""),
+                // Which older runs have without these keys.
+                settings.toString().replaceAll(", (decontaminate=None\\[]|truncate=NONE|preprocessing=Standard\\[])", ""),
                 counts,
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
@@ -256,7 +271,7 @@ public record Snapshot(
                 Stream.of(
                                 fileSummary,
                                 columns.lines(hasMedia()),
-                                lengthLimits(counts),
+                                lengths(told),
                                 observed.hintLines(settings, needs, storage()),
                                 imageHints())
                         .flatMap(List::stream)
@@ -272,19 +287,8 @@ public record Snapshot(
                 : List.of();
     }
 
-    private List<String> lengthLimits(Map<Fate, Long> counts) {
-        if (model == null || !counts.containsKey(Fate.TOO_LONG)) {
-            return List.of();
-        }
-        int sampled = Math.max(
-                needs.consumers().train().sampledTokens(),
-                needs.consumers().heldOut().sampledTokens());
-        return List.of(SnapshotManifest.LENGTH_LIMITS
-                + "task.max-tokens %d; the model's context length %d%s"
-                        .formatted(
-                                settings.maxTokens(),
-                                model.shape().maxPositions(),
-                                sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled)));
+    private List<String> lengths(List<Row> told) {
+        return model == null ? List.of() : new LengthSummary(settings, needs, model.shape().maxPositions(), told).lines();
     }
 
     private List<Dropped> dropped(List<Row> told) {

@@ -77,6 +77,11 @@ public record SnapshotManifest(
         dropped = List.copyOf(dropped);
     }
 
+    /** Whether any row remains to train on; packs without a trained token do not. */
+    public boolean hasTrainingExamples() {
+        return counts.containsKey(Fate.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
+    }
+
     /** Makes the snapshot in a folder visible. */
     public void write(Storage storage, Path folder) {
         try {

@@ -54,7 +54,7 @@ public record SnapshotTask(
 
     @Override
     public Problem problem(Seed seed, Split split, long index) {
-        long left = split == Split.TRAIN ? new Epochs(size(split), seed.at("dataset")).place(index) : index;
+        long left = split == Split.TRAIN ? trainingRow(seed, index) : index;
         for (Part part : of(split)) {
             if (left < part.rows()) {
                 return sourceColumns.completed(read(part, left));
@@ -62,6 +62,11 @@ public record SnapshotTask(
             left -= part.rows();
         }
         throw new IllegalArgumentException("Invalid problem index: %d (must be < %d)".formatted(index, size(split)));
+    }
+
+    private long trainingRow(Seed seed, long index) {
+        long size = size(Split.TRAIN);
+        return settings.preprocessing().shuffle() ? new Epochs(size, seed.at("dataset")).place(index) : index % size;
     }
 
     private Problem read(Part part, long row) {
@@ -77,6 +82,7 @@ public record SnapshotTask(
     public Set<String> optionalColumns() {
         Set<String> columns = new TreeSet<>(settings.columns().keySet());
         columns.removeIf(role -> !RowTask.reachesRewards(role));
+        settings.orderColumn().ifPresent(column -> columns.remove(RowTask.ORDER));
         // An answer may be an empty text, which isn't the same as none.
         if (!absent.contains(RowTask.ANSWER)) {
             columns.remove(RowTask.ANSWER);

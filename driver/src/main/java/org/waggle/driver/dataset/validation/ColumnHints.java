@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.executor.task.Preprocessing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ record ColumnHints(RowTask settings, Needs needs, Schema schema) {
             Pattern.compile("(?i)\\s*(category|class|intent|sentiment|topic|emotion|tag|labels?)(_\\w+)?\\s*");
 
     List<String> lines() {
-        if (needs.consumers().phases().isEmpty()
+        if (needs.consumers().phases().isEmpty() || settings.preprocessing() instanceof Preprocessing.Trl
                 || !DatasetFormats.inferred(schema).equals(settings.columns())) {
             return List.of();
         }

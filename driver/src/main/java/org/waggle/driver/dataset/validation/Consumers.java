@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.common.data.Split;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,10 @@ public record Consumers(
 
     private static int longest(Stream<SamplingSettings> settings) {
         return settings.mapToInt(SamplingSettings::maxTokens).max().orElse(0);
+    }
+
+    int sampledTokens(Split split) {
+        return (split == Split.TRAIN ? train : heldOut).sampledTokens();
     }
 
     /** Returns which columns of a table have to be read. */

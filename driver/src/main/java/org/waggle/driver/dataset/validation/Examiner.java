@@ -1,5 +1,12 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.common.data.Split;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.Preprocessing;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.executor.tokenizer.MaskedTokens;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
@@ -96,15 +103,10 @@ public record Examiner(
     }
 
     private Row validated(JsonNode row, ObjectNode typed, Supplier<String> place) throws BadRow {
-        boolean hasTemplate = model == null || readsConversations(model.value());
         boolean opensEpisodes = needs.consumers().openEpisodes();
-        RowProblem reader =
-                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder instanceof MediaRows);
-        if (model != null && !opensEpisodes) {
-            reader = reader.continuing(model.value().prompts());
-        }
-        Problem problem = Examined.identified(reserved(row, typed, reader.of(row), hasTemplate));
-        Fingerprint question = Examined.question(problem);
+        Problem problem = Examined.identified(read(row, typed));
+        // Rows of token ids have no text to tell them apart.
+        Fingerprint question = trl().isPresent() ? Fingerprint.of(problem.id()) : Examined.question(problem);
         if (decoder instanceof MediaRows media) {
             problem = media.problem(row, problem);
             question = media.question(problem);
@@ -115,14 +117,20 @@ public record Examiner(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
+        return checked(row, problem, question, place);
+    }
+
+    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> place) throws BadRow {
         boolean isHeldOut = isHeldOut(question);
-        String excess;
+        LengthCheck.Result fitted;
         try {
             SortedSet<String> absent = new RowNeeds(settings, needs).check(row, problem, isHeldOut);
-            excess = model == null ? "" : excess(model.value(), problem, isHeldOut);
-            if (excess.isEmpty()) {
-                return Examined.problem(
-                        problem, question, absent, isHeldOut ? Fate.HELD_OUT : trainingFate(problem), buckets);
+            fitted = fitted(row, problem, isHeldOut ? Split.HELD_OUT : Split.TRAIN);
+            if (fitted.excess().isEmpty()) {
+                Fate fate = isHeldOut ? Fate.HELD_OUT : trainingFate(problem);
+                return fitted.isUseful()
+                        ? Examined.problem(fitted.problem(), sortKey(row, question), absent, fate, buckets)
+                        : Examined.counted(Fate.UNTRAINED);
             }
         } catch (RunException e) {
             if (e.kind() != FailureKind.INPUT) {
@@ -132,12 +140,27 @@ public record Examiner(
             throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
         }
         if (settings.tooLong() == Unfit.REFUSE) {
-            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", place.get(), excess);
+            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", place.get(), fitted.excess());
         }
         return Examined.counted(Fate.TOO_LONG);
     }
 
-    private Problem reserved(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) throws BadRow {
+    /** An environment builds its own conversation of a row. */
+    private Optional<TrlReader> trl() {
+        return settings.preprocessing() instanceof Preprocessing.Trl rules && !needs.consumers().openEpisodes()
+                ? Optional.of(new TrlReader(settings, rules, needs))
+                : Optional.empty();
+    }
+
+    private Problem read(JsonNode row, ObjectNode typed) throws BadRow {
+        boolean hasTemplate = model == null || readsConversations(model.value());
+        boolean opensEpisodes = needs.consumers().openEpisodes();
+        RowProblem reader =
+                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder instanceof MediaRows);
+        if (model != null && !opensEpisodes) {
+            reader = reader.continuing(model.value().prompts());
+        }
+        Problem problem = trl().isPresent() ? trl().get().problem(row) : reader.of(row);
         return new ReservedValues(settings, needs).added(row, typed, problem, hasTemplate);
     }
 
@@ -152,32 +175,25 @@ public record Examiner(
         return label != null && needs.consumers().imitate() && Labels.isNegative(label) ? Fate.NEGATIVE : Fate.TRAIN;
     }
 
-    /** Describes the limit that a problem exceeds, up to the remedy; empty if it fits. */
-    private String excess(ModelSpec spec, Problem problem, boolean isHeldOut) {
-        long characters = ProblemLength.characters(problem);
-        if (spec.media().isEmpty()
-                && !spec.shape().isEncoder()
-                && characters > ProblemLength.mostCharacters(settings)) {
-            return "%,d characters (must be at most max-tokens %d".formatted(characters, settings.maxTokens());
+    private LengthCheck.Result fitted(JsonNode row, Problem problem, Split split) throws BadRow {
+        if (model == null) {
+            return new LengthCheck.Result(problem, "", true);
         }
-        ProblemLength length = ProblemLength.of(
-                spec, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
+        LengthCheck check = new LengthCheck(settings, needs, model.value(), split);
+        List<MaskedTokens> sequences = trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
+        return sequences.isEmpty() ? check.of(problem) : check.of(problem, sequences);
+    }
 
-        if (length.total() > settings.maxTokens()) {
-            return "%d tokens (must be at most max-tokens %d".formatted(length.total(), settings.maxTokens());
+    private Fingerprint sortKey(JsonNode row, Fingerprint question) throws BadRow {
+        String column = settings.orderColumn().orElse(null);
+        if (column == null || (settings.preprocessing().shuffle() && Values.optional(row, column).isEmpty())) {
+            return question;
         }
-        if (!isHeldOut && needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)) {
-            length = length.withAnswer(spec, problem);
+        try {
+            return question.at(Long.parseLong(Values.present(row, column).asText()));
+        } catch (NumberFormatException e) {
+            throw new BadRow("column '%s' must be an integer, since it orders the rows", column);
         }
-        int sampled =
-                (isHeldOut ? needs.consumers().heldOut() : needs.consumers().train()).sampledTokens();
-        int tokens =
-                Math.max(length.prompt() + sampled, !isHeldOut && (needs.reply() || needs.pair()) ? length.total() : 0);
-        int context = spec.shape().maxPositions();
-        return tokens <= context
-                ? ""
-                : "%d tokens with its completion (must be at most the model's context length %d"
-                        .formatted(tokens, context);
     }
 
     private boolean isHeldOut(Fingerprint question) {

@@ -18,6 +18,8 @@ public enum Fate {
     CONTAMINATED("dropped as contaminated"),
     /** It has more tokens than are allowed. */
     TOO_LONG("dropped as too long"),
+    /** None of its tokens counts in the loss, usually after truncation. */
+    UNTRAINED("dropped with no token left to train on"),
     /** It makes no problem. */
     INVALID("dropped as invalid");
 

@@ -62,8 +62,8 @@ record ProblemLength(int prompt, int total) {
     }
 
     /** Returns a length above which a problem is too long without tokenizing it, which could take gigabytes. */
-    static long mostCharacters(RowTask settings) {
-        return Math.max(1_000_000, (long) LONGEST_TOKEN * settings.maxTokens());
+    static long mostCharacters(int tokens) {
+        return Math.max(1_000_000, (long) LONGEST_TOKEN * tokens);
     }
 
     /** Returns the length with the reference answer as the completion, which SFT uses where a row has no other. */

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,6 +25,7 @@ public record ReservedValues(RowTask settings, Needs needs) {
     /** Returns the problem of a row with its reserved values. */
     public Problem added(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) {
         Map<String, String> extra = new TreeMap<>(problem.extra());
+        settings.orderColumn().ifPresent(column -> extra.remove(RowTask.ORDER));
         if (needs.reply() && RowTask.isPlainText(settings.columns())) {
             extra.put(RowTask.COMPLETION, "");
             extra.put(ReservedExtra.TRAINED, ReservedExtra.WHOLE_TEXT);
@@ -72,7 +74,8 @@ public record ReservedValues(RowTask settings, Needs needs) {
                 .filter(name -> needs.consumers().takeSourceColumns() && !name.equals(RowTask.PROMPT))
                 .filter(name ->
                         OWN_ARGUMENTS.stream().map(settings.columns()::get).noneMatch(name::equals))
-                .sorted()
+                .filter(name -> !settings.orderColumn().equals(Optional.of(name)))
+.sorted()
                 .toList();
     }
 }

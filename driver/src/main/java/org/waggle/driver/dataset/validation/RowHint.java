@@ -24,6 +24,7 @@ enum RowHint {
             + " remove them, or give the column the feature Json())"),
     STRUCT_ARGUMENTS("tool call arguments are a struct, so all calls have the key order and number types of the table's"
             + " schema, as in %s (to keep those of each call, store the arguments as JSON text)"),
+    TRAINED_ANYWAY("rows are trained as TRL trains them, despite this: %s"),
     REPEATED_EOS("a completion has whitespace after its final %s, so that token is appended and trained a second time,"
             + " as in TRL (remove the whitespace)");
 

@@ -1,5 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
+import org.waggle.common.failure.RunException;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.EnumMap;
 import java.util.List;
@@ -67,12 +68,25 @@ record RowInspection(RowTask settings, Needs needs, ModelSpec model, boolean has
         } else if (prompts.usesTemplate(problem)) {
             inspectPrompt(problem, found);
             inspectArguments(problem, found);
+            flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
         if (read.chat().isEmpty() && Messages.isConversation(new TextNode(read.prompt()))) {
             found.remove(RowHint.TEXT_TEMPLATED);
             found.put(RowHint.MESSAGES_AS_TEXT, settings.columns().getOrDefault(RowTask.PROMPT, RowTask.PROMPT));
         }
         return found;
+    }
+
+    /** Returns why the standard preprocessing would refuse a row that TRL's has tokenized. */
+    private Optional<String> flaw(Problem problem) {
+        try {
+            if (problem.extra().containsKey(ReservedExtra.TOKENS)) {
+                TokenizerCache.prompts(model).validate(problem);
+            }
+            return Optional.empty();
+        } catch (RunException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
     }
 
     private void inspectPrompt(Problem problem, Map<RowHint, String> found) {

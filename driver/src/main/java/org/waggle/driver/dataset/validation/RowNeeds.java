@@ -124,6 +124,7 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
         for (Map.Entry<String, String> column : settings.columns().entrySet()) {
             boolean isThere = switch (column.getKey()) {
                 case RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.CHAT -> true;
+                case RowTask.ORDER -> Values.optional(row, column.getValue()).isPresent();
                 case RowTask.ANSWER ->
                     !problem.answer().isEmpty()
                             || Values.optional(row, column.getValue()).isPresent();

@@ -1,0 +1,135 @@
+package org.waggle.driver.dataset.format;
+
+import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.common.data.Problem;
+import com.fasterxml.jackson.databind.JsonNode;
+import org.waggle.common.storage.Json;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.waggle.driver.dataset.schema.Values;
+import java.util.TreeMap;
+import org.waggle.driver.dataset.schema.BadRow;
+import java.util.List;
+import com.fasterxml.jackson.databind.node.TextNode;
+import org.waggle.common.data.Chat;
+import java.util.stream.Stream;
+import org.waggle.executor.task.RowTask;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.SortedMap;
+/**
+ * A row as TRL's trainers read it. Its values are all strings, all lists of messages, or all lists of token ids.
+ *
+ * @param prompt what precedes the completions; may be empty
+ * @param completions by role: none, {@code completion}, or {@code chosen} and {@code rejected}
+ * @param variables the row's tools and other template variables
+ */
+public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, ObjectNode variables) {
+
+    /** Reads a prompt for sampling, including a final assistant turn. */
+    public static TrlRow ofPrompt(RowTask settings, JsonNode json) throws BadRow {
+        RoleValues row = new RoleValues(settings, json);
+        return settings.hasSharedBeginnings() ? ofPair(settings, json) : of(row, prompt(row), Map.of());
+    }
+
+    /** Reads an SFT example. Without a completion column, a conversation is split before its last assistant turn. */
+    public static TrlRow ofExample(RowTask settings, JsonNode json) throws BadRow {
+        RoleValues row = new RoleValues(settings, json);
+        JsonNode prompt = prompt(row);
+        if (row.has(RowTask.COMPLETION) || !(row.has(RowTask.MESSAGES) || RowTask.isPlainText(settings.columns()))) {
+            return of(row, prompt, Map.of(RowTask.COMPLETION, value(row, RowTask.COMPLETION)));
+        }
+        int last = Messages.lastIndexOf(Json.elements(prompt).toList(), Messages.ASSISTANT);
+        int split = last < 0 ? length(prompt) : last;
+        return of(row, slice(prompt, 0, split), Map.of(RowTask.COMPLETION, slice(prompt, split, length(prompt))));
+    }
+
+    /** Reads a pair. Without a prompt column, the prompt is what both sides start with. */
+    public static TrlRow ofPair(RowTask settings, JsonNode json) throws BadRow {
+        RoleValues row = new RoleValues(settings, json);
+        JsonNode chosen = value(row, RowTask.CHOSEN);
+        JsonNode rejected = value(row, RowTask.REJECTED);
+        int shared = settings.hasSharedBeginnings() ? shared(chosen, rejected) : 0;
+        return of(
+                row,
+                settings.hasSharedBeginnings() ? slice(chosen, 0, shared) : prompt(row),
+                Map.of(RowTask.CHOSEN, slice(chosen, shared, length(chosen)), RowTask.REJECTED, slice(rejected, shared, length(rejected))));
+    }
+
+    private static TrlRow of(RoleValues row, JsonNode prompt, Map<String, JsonNode> completions) throws BadRow {
+        SortedMap<String, JsonNode> sorted = new TreeMap<>(completions);
+        for (Map.Entry<String, JsonNode> completion : sorted.entrySet()) {
+            if (completion.getValue().isArray() != prompt.isArray()) {
+                throw new BadRow("column '%s' and its prompt must both be text, or both be conversations", row.column(completion.getKey()));
+            }
+        }
+        ObjectNode variables = PromptParts.templateInputs(row);
+        if (variables.path(RowTask.TOOLS).isEmpty()) {
+            variables.remove(RowTask.TOOLS);
+        }
+        return new TrlRow(prompt, sorted, variables);
+    }
+
+    private static JsonNode prompt(RoleValues row) throws BadRow {
+        return value(row, row.has(RowTask.MESSAGES) ? RowTask.MESSAGES : RowTask.PROMPT);
+    }
+
+    private static JsonNode value(RoleValues row, String role) throws BadRow {
+        JsonNode value = Values.present(row.json(), row.column(role));
+        if (value.path(0).isNumber()) {
+            return value;
+        }
+        boolean isText = value.isTextual()
+                && !role.equals(RowTask.MESSAGES)
+                && (row.has(RowTask.PROMPT) || !Messages.isConversation(value));
+        return isText ? new TextNode(row.extracted(role, value.asText())) : Messages.of(row.json(), row.column(role));
+    }
+
+    /** Each side keeps at least its last message or character. */
+    private static int shared(JsonNode chosen, JsonNode rejected) {
+        if (chosen.isTextual()) {
+            return SharedBeginning.cut(chosen.asText(), rejected.asText());
+        }
+        return (int) IntStream.range(0, Math.min(chosen.size(), rejected.size()) - 1)
+                .takeWhile(i -> chosen.get(i).equals(rejected.get(i)))
+                .count();
+    }
+
+    private static int length(JsonNode value) {
+        return value.isArray() ? value.size() : value.asText().length();
+    }
+
+    private static JsonNode slice(JsonNode value, int from, int to) {
+        return value.isArray()
+                ? JsonNodeFactory.instance.arrayNode().addAll(Json.elements(value).toList().subList(from, to))
+                : new TextNode(value.asText().substring(from, to));
+    }
+
+    /** Whether the values are token ids. */
+    public boolean isTokenized() {
+        return Stream.concat(Stream.of(prompt), completions.values().stream()).anyMatch(value -> value.path(0).isNumber());
+    }
+
+    /** Returns the problem that samplers and rewards see of the row that this was read from. */
+    public Problem problem(RowTask settings, JsonNode json) throws BadRow {
+        RoleValues row = new RoleValues(settings, json);
+        Map<String, String> extra = RowProblem.extra(row);
+        completions.forEach((role, value) -> {
+            List<JsonNode> messages = Json.elements(value).filter(JsonNode::isObject).toList();
+            extra.put(role, messages.isEmpty() ? value.asText() : Messages.lastText(messages));
+            if (!messages.isEmpty()) {
+                WholeReply.keep(role, messages, extra);
+            }
+        });
+        String id = Fingerprint.of(prompt.toString() + variables).name();
+        String answer = RowProblem.answer(row, AnswerChoices.of(row));
+        int user = Messages.lastIndexOf(Json.elements(prompt).toList(), Messages.USER);
+        // Templates may refuse the start of a conversation that has no user message yet.
+        if (prompt.isTextual() || (user < 0 && !completions.isEmpty())) {
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.VERBATIM);
+            return new Problem(id, prompt.asText(), answer, extra);
+        }
+        Chat chat = new Chat(variables.deepCopy().set(RowTask.MESSAGES, prompt).toString());
+        return new Problem(id, prompt.path(Math.max(0, user)).path(Messages.CONTENT).asText(), chat, answer, extra);
+    }
+}

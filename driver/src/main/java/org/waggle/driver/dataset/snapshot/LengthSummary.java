@@ -1,0 +1,53 @@
+package org.waggle.driver.dataset.snapshot;
+
+import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.task.RowTask;
+import org.waggle.common.data.Split;
+import java.util.ArrayList;
+import org.waggle.driver.dataset.validation.Needs;
+import java.util.List;
+import org.apache.spark.sql.Row;
+import org.waggle.executor.task.Packing;
+import org.waggle.driver.dataset.validation.Fate;
+/**
+ * Describes what the length limits did to a dataset.
+ *
+ * @param told rows of {@link BucketFiles#TOLD}
+ */
+record LengthSummary(RowTask settings, Needs needs, int contextLength, List<Row> told) {
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        addSplit(lines, Fate.TRAIN, Split.TRAIN, "training");
+        addSplit(lines, Fate.HELD_OUT, Split.HELD_OUT, "held-out");
+        if (sum(Fate.TOO_LONG, BucketFiles.ROWS) + sum(Fate.UNTRAINED, BucketFiles.ROWS) > 0
+                || (sum(Fate.TRAIN, BucketFiles.ROWS) > 0 && sum(Fate.TRAIN, BucketFiles.EXAMPLES) == 0)) {
+            lines.add(SnapshotManifest.LENGTH_LIMITS + limits());
+        }
+        return lines;
+    }
+
+    private void addSplit(List<String> lines, Fate fate, Split split, String name) {
+        long rows = sum(fate, BucketFiles.ROWS);
+        long truncated = sum(fate, BucketFiles.TRUNCATED);
+        boolean isPacked = needs.reply() && settings.preprocessing().packingOf(split) != Packing.NONE;
+        if (truncated > 0) {
+            String end = settings.truncate() == Truncation.KEEP_END && !isPacked ? "last" : "first";
+            lines.add("truncated: %,d of %,d %s rows, to their %s %,d tokens".formatted(truncated, rows, name, end, settings.maxTokensWithin(contextLength)));
+        }
+        if (isPacked && rows > 0) {
+            lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens".formatted(rows, name, sum(fate, BucketFiles.EXAMPLES), settings.maxTokens()));
+        }
+    }
+
+    private String limits() {
+        int sampled = Math.max(needs.consumers().train().sampledTokens(), needs.consumers().heldOut().sampledTokens());
+        return (settings.maxTokens() == 0 ? "" : "task.max-tokens %d; ".formatted(settings.maxTokens()))
+                + "the model's context length " + contextLength
+                + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
+    }
+
+    private long sum(Fate fate, String column) {
+        return told.stream().filter(row -> fate.name().equals(row.getAs(BucketFiles.FATE))).mapToLong(row -> row.<Long>getAs(column)).sum();
+    }
+}

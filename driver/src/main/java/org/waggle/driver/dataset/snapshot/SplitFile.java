@@ -1,0 +1,52 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.io.IOException;
+import org.waggle.common.data.Problem;
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.sql.Row;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.apache.spark.sql.RowFactory;
+import org.waggle.driver.dataset.validation.Fate;
+/** Writes the rows that one bucket has of one split, packed if there is a packer. */
+final class SplitFile implements AutoCloseable {
+
+    private final ProblemFile file;
+    private final @Nullable Packer packer;
+    private final List<Problem> window = new ArrayList<>();
+    private long examples;
+    private long truncated;
+
+    SplitFile(ProblemFile file, @Nullable Packer packer) {
+        this.file = file;
+        this.packer = packer;
+    }
+
+    void add(Problem row) throws IOException {
+        truncated += LengthLimit.of(row).isPresent() ? 1 : 0;
+        window.add(row);
+        if (packer == null || window.size() == Packer.WINDOW) {
+            flush();
+        }
+    }
+
+    private void flush() throws IOException {
+        for (Problem example : packer == null || window.isEmpty() ? window : packer.packed(window)) {
+            file.write(example);
+            examples++;
+        }
+        window.clear();
+    }
+
+    /** Finishes the file, and describes it as a row of {@link BucketFiles#TOLD}. */
+    Row finish(Fate fate, long rows) throws IOException {
+        flush();
+        return RowFactory.create(fate.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

@@ -1,0 +1,122 @@
+package org.waggle.driver.dataset.validation;
+
+import org.waggle.common.data.Problem;
+import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.policy.ModelSpec;
+import java.util.stream.IntStream;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.common.data.Split;
+import java.util.ArrayList;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.gradient.Replies;
+import org.waggle.driver.dataset.schema.BadRow;
+import java.util.List;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.common.data.Seed;
+/** Applies the length limits to the rows of one split. */
+record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) {
+
+    /**
+     * A row after truncation.
+     *
+     * @param excess the limit that it still exceeds, described up to the remedy; empty if it fits
+     * @param isUseful false if it should train tokens, and has none left
+     */
+    record Result(Problem problem, String excess, boolean isUseful) {}
+
+    /** Checks a problem that is tokenized on use. */
+    Result of(Problem problem) {
+        boolean truncates = settings.truncate() != Truncation.NONE;
+        long characters = ProblemLength.characters(problem);
+        if (!truncates && model.media().isEmpty() && !model.shape().isEncoder()
+                && characters > ProblemLength.mostCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
+            String most = settings.maxTokens() == 0 ? "the model's context length " + limit() : "max-tokens " + settings.maxTokens();
+            return new Result(problem, "%,d characters (must be at most %s".formatted(characters, most), true);
+        }
+        ProblemLength length = length(problem);
+        if (truncates && withAnswer(length, problem).total() > limit()) {
+            Problem cut = new LengthLimit(settings.truncate(), limit()).storedIn(problem);
+            return new Result(cut, promptExcess(cut), sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0));
+        }
+        int trained = split == Split.TRAIN && (needs.reply() || needs.pair()) ? withAnswer(length, problem).total() : 0;
+        return new Result(problem, excess(length.total(), Math.max(length.prompt() + sampled(), trained)), true);
+    }
+
+    /** Checks the sequences of a problem, and stores them with it. */
+    Result of(Problem problem, List<MaskedTokens> whole) throws BadRow {
+        int vocabulary = model.shape().vocabulary();
+        if (whole.stream().flatMapToInt(each -> IntStream.of(each.ids())).anyMatch(id -> id < 0 || id >= vocabulary)) {
+            throw new BadRow("a token id is outside the model's vocabulary of %,d", vocabulary);
+        }
+        Packing packing = settings.preprocessing().packingOf(split);
+        Truncation mode = switch (packing) {
+            case NONE -> settings.truncate();
+            case BFD -> Truncation.KEEP_START;
+            case BFD_SPLIT, WRAPPED -> Truncation.NONE;
+        };
+        LengthLimit limit = new LengthLimit(mode, limit());
+        List<MaskedTokens> kept = whole.stream().map(limit::cut).toList();
+        Problem stored = MaskedTokens.store(kept, longest(kept) < longest(whole) ? limit.storedIn(problem) : problem);
+        if (packing != Packing.NONE) {
+            // Even a row without a trained token takes room in its pack.
+            return new Result(stored, "", true);
+        }
+        String excess = excess(longest(kept), longest(kept));
+        return new Result(stored, excess.isEmpty() ? promptExcess(stored) : excess, kept.stream().allMatch(MaskedTokens::isTrained));
+    }
+
+    private static int longest(List<MaskedTokens> sequences) {
+        return sequences.stream().mapToInt(MaskedTokens::length).max().orElse(0);
+    }
+
+    private ProblemLength length(Problem problem) {
+        return ProblemLength.of(model, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
+    }
+
+    private ProblemLength withAnswer(ProblemLength length, Problem problem) {
+        return needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION) ? length.withAnswer(model, problem) : length;
+    }
+
+    /** Returns the sequences that the phases train on. A held-out row may lack some. */
+    private List<TrainingSequence> sequences(Problem problem) {
+        Replies replies = new Replies(TokenizerCache.prompts(model));
+        Seed any = new Seed(0);
+        List<TrainingSequence> sequences = new ArrayList<>();
+        if (needs.reply()) {
+            sequences.add(replies.conversation(problem, settings.demonstration(problem, any)));
+        }
+        if (needs.pair() && problem.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED))) {
+            sequences.addAll(replies.pair(problem, settings.preference(problem, any)));
+        }
+        return sequences;
+    }
+
+    /** A prompt has to fit on its own unless the row is only trained on. */
+    private String promptExcess(Problem problem) {
+        if (sampled() == 0 && (needs.reply() || needs.pair())) {
+            return "";
+        }
+        int prompt = TokenizerCache.prompts(model).tokens(problem).length;
+        return excess(prompt, prompt + sampled());
+    }
+
+    private String excess(int rowTokens, int contextTokens) {
+        if (rowTokens > settings.maxTokensWithin(Integer.MAX_VALUE)) {
+            return "%d tokens (must be at most max-tokens %d".formatted(rowTokens, settings.maxTokens());
+        }
+        int context = model.shape().maxPositions();
+        return contextTokens <= context ? "" : "%d tokens with its completion (must be at most the model's context length %d".formatted(contextTokens, context);
+    }
+
+    private int limit() {
+        return settings.maxTokensWithin(model.shape().maxPositions());
+    }
+
+    private int sampled() {
+        return needs.consumers().sampledTokens(split);
+    }
+}

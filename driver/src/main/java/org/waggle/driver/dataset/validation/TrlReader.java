@@ -1,0 +1,115 @@
+package org.waggle.driver.dataset.validation;
+
+import org.waggle.common.data.Problem;
+import com.fasterxml.jackson.databind.JsonNode;
+import org.waggle.common.storage.Json;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.waggle.executor.tokenizer.TrlTokens;
+import java.util.Arrays;
+import org.waggle.driver.dataset.schema.Values;
+import java.util.ArrayList;
+import org.waggle.executor.task.Preprocessing;
+import java.util.List;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.driver.dataset.format.TrlRow;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.MaskedTokens;
+/**
+ * Converts rows to problems under {@link Preprocessing.Trl}.
+ *
+ * @param settings the column of each role
+ * @param rules which tokens are trained
+ * @param needs whether rows are SFT examples, pairs or prompts
+ */
+public record TrlReader(RowTask settings, Preprocessing.Trl rules, Needs needs) {
+
+    private static final int IGNORED_LABEL = -100;
+
+    /** Returns the problem of a row, without tokens. */
+    public Problem problem(JsonNode json) throws BadRow {
+        return row(json).problem(settings, json);
+    }
+
+    private TrlRow row(JsonNode json) throws BadRow {
+        if (needs.pair()) {
+            return TrlRow.ofPair(settings, json);
+        }
+        return needs.reply() ? TrlRow.ofExample(settings, json) : TrlRow.ofPrompt(settings, json);
+    }
+
+    /**
+     * Returns the sequences that a row trains on, before truncation; empty for a prompt.
+     *
+     * @throws RunException if the tokenizer or chat template cannot represent the row
+     */
+    public List<MaskedTokens> sequences(JsonNode json, Prompts prompts) throws BadRow {
+        TrlRow row = row(json);
+        TrlTokens tokens = new TrlTokens(prompts, row.variables());
+        if (needs.pair()) {
+            return pair(json, row, tokens);
+        }
+        JsonNode completion = row.completions().get(RowTask.COMPLETION);
+        if (completion == null) {
+            return List.of();
+        }
+        if (row.isTokenized()) {
+            return List.of(tokenized(json));
+        }
+        List<MaskedTokens> example = List.of(rules.assistantOnlyLoss() ? tokens.assistantTurns(row.prompt(), completion) : tokens.whole(row.prompt(), completion));
+        return rules.completionOnlyLoss() && has(RowTask.COMPLETION) ? tokens.withoutPrompt(row.prompt(), example) : example;
+    }
+
+    private List<MaskedTokens> pair(JsonNode json, TrlRow row, TrlTokens tokens) throws BadRow {
+        List<MaskedTokens> pair = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> side : row.completions().entrySet()) {
+            pair.add(row.isTokenized() ? MaskedTokens.of(integers(json, side.getKey()), i -> true) : tokens.whole(row.prompt(), side.getValue()));
+        }
+        if (!row.isTokenized() && tokens.prompts().scored(pair.get(0)).isEmpty()) {
+            return tokens.withoutPrompt(row.prompt(), pair);
+        }
+        // A reward model needs no prompt. Masking the common prefix only lets it be computed once.
+        int shorter = Math.min(pair.get(0).length(), pair.get(1).length());
+        return TrlTokens.withoutPrefix(Arrays.copyOf(pair.get(0).ids(), Math.max(0, shorter - 1)), pair);
+    }
+
+    private MaskedTokens tokenized(JsonNode json) throws BadRow {
+        int[] ids = integers(json, RowTask.PROMPT);
+        if (has("labels")) {
+            int[] labels = perToken(json, "labels", ids.length);
+            if (IntStream.range(1, ids.length).anyMatch(i -> labels[i] != ids[i] && labels[i] != IGNORED_LABEL)) {
+                throw new BadRow("column '%s' must have each token's own id, unshifted, or -100", column("labels"));
+            }
+            return MaskedTokens.of(ids, i -> labels[i] != IGNORED_LABEL);
+        }
+        int[] completion = perToken(json, "completion_mask", ids.length);
+        int[] assistant = perToken(json, "assistant_masks", ids.length);
+        return MaskedTokens.of(ids, i -> assistant[i] != 0 && (completion[i] != 0 || !rules.completionOnlyLoss()));
+    }
+
+    /** Returns ones if no column has the role. */
+    private int[] perToken(JsonNode json, String role, int tokens) throws BadRow {
+        int[] values = has(role) ? integers(json, role) : IntStream.generate(() -> 1).limit(tokens).toArray();
+        if (values.length != tokens) {
+            throw new BadRow("column '%s' must have one value for each token", column(role));
+        }
+        return values;
+    }
+
+    private int[] integers(JsonNode json, String role) throws BadRow {
+        JsonNode list = Values.present(json, column(role));
+        if (!list.isArray() || !Json.elements(list).allMatch(item -> item.isInt() || item.isBoolean())) {
+            throw new BadRow("column '%s' must be a list of integers", column(role));
+        }
+        return Json.elements(list).mapToInt(JsonNode::asInt).toArray();
+    }
+
+    private boolean has(String role) {
+        return settings.columns().containsKey(role);
+    }
+
+    private String column(String role) {
+        return settings.columns().getOrDefault(role, role);
+    }
+}

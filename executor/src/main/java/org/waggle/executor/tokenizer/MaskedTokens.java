@@ -1,0 +1,85 @@
+package org.waggle.executor.tokenizer;
+
+import java.util.ArrayList;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Problem;
+import java.util.Arrays;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.List;
+/**
+ * A sequence with its loss mask.
+ *
+ * @param ids token ids, [tokens]
+ * @param mask true where a token counts in the loss, [tokens]; the first never does, as nothing predicts it
+ */
+public record MaskedTokens(int[] ids, boolean[] mask) {
+
+    /** Returns a sequence that is trained at the positions that a test accepts. */
+    public static MaskedTokens of(int[] ids, IntPredicate isTrained) {
+        boolean[] mask = new boolean[ids.length];
+        IntStream.range(0, ids.length).forEach(i -> mask[i] = isTrained.test(i));
+        return new MaskedTokens(ids, mask);
+    }
+
+    /** Joins passages. */
+    public static MaskedTokens of(List<Passage> passages) {
+        return joined(passages.stream().map(passage -> of(passage.tokens(), i -> passage.said())).toList());
+    }
+
+    static MaskedTokens trainedFrom(int[] ids, int first) {
+        return of(ids, i -> i >= first);
+    }
+
+    /** Concatenates sequences. */
+    public static MaskedTokens joined(List<MaskedTokens> parts) {
+        return ofSigned(parts.stream().flatMapToInt(MaskedTokens::signed).toArray());
+    }
+
+    /** Returns the sequences stored with a problem; empty if it is tokenized on use. */
+    public static List<MaskedTokens> storedIn(Problem problem) {
+        List<MaskedTokens> sequences = new ArrayList<>();
+        for (JsonNode stored : ReservedExtra.json(problem, ReservedExtra.TOKENS)) {
+            sequences.add(ofSigned(IntStream.range(0, stored.size()).map(i -> stored.get(i).intValue()).toArray()));
+        }
+        return sequences;
+    }
+
+    /** Returns a problem that trains on these sequences. */
+    public static Problem store(List<MaskedTokens> sequences, Problem problem) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        sequences.forEach(sequence -> sequence.signed().forEach(json.addArray()::add));
+        return ReservedExtra.with(problem, ReservedExtra.TOKENS, json.toString());
+    }
+
+    /** The ids, with {@code -1 - id} for a token outside the loss. */
+    private IntStream signed() {
+        return IntStream.range(0, ids.length).map(i -> mask[i] ? ids[i] : ~ids[i]);
+    }
+
+    private static MaskedTokens ofSigned(int[] signed) {
+        return of(IntStream.of(signed).map(id -> id < 0 ? ~id : id).toArray(), i -> signed[i] >= 0);
+    }
+
+    /** Returns the number of tokens. */
+    public int length() {
+        return ids.length;
+    }
+
+    /** Returns the tokens in {@code [from, to)}. */
+    public MaskedTokens slice(int from, int to) {
+        return new MaskedTokens(Arrays.copyOfRange(ids, from, to), Arrays.copyOfRange(mask, from, to));
+    }
+
+    /** Returns the position of the first token in the loss, or the length if there is none. */
+    public int firstTrained() {
+        return IntStream.range(1, ids.length).filter(i -> mask[i]).findFirst().orElse(ids.length);
+    }
+
+    /** Whether any token counts in the loss. */
+    public boolean isTrained() {
+        return firstTrained() < ids.length;
+    }
+}
