@@ -16,7 +16,7 @@ from pyspark.sql import Row
 from waggle._messages import for_python
 from waggle._rewards import channels
 from waggle._session import is_one_process, spark_key
-from waggle._tables import _rows, data_frame
+from waggle._tables import data_frame, local_rows
 
 
 def test_every_method_is_a_documented_estimator_that_pickles():
@@ -77,13 +77,13 @@ def test_a_datasets_transform_is_applied():
 
     stored = Dataset.from_dict({"text": ["a", "b"]})
     transformed = stored.with_transform(lambda batch: {"prompt": [text.upper() for text in batch["text"]]})
-    assert _rows(transformed) == [{"prompt": "A"}, {"prompt": "B"}]
-    assert _rows(stored.with_format("pandas")) == _rows(stored.to_iterable_dataset()) == [{"text": "a"}, {"text": "b"}]
+    assert local_rows(transformed) == [{"prompt": "A"}, {"prompt": "B"}]
+    assert local_rows(stored.with_format("pandas")) == local_rows(stored.to_iterable_dataset()) == [{"text": "a"}, {"text": "b"}]
 
 
 def test_collected_rows_keep_their_field_names():
     row = Row(prompt=[Row(role="user", content="Hi")])
-    assert _rows([row]) == _rows([row.asDict()]) == [{"prompt": [{"role": "user", "content": "Hi"}]}]
+    assert local_rows([row]) == local_rows([row.asDict()]) == [{"prompt": [{"role": "user", "content": "Hi"}]}]
 
 
 def test_a_value_that_spark_cannot_store_names_its_column():

@@ -136,8 +136,11 @@ class Environment:
 
 def with_prompts(table: DataFrame) -> DataFrame:
     """Adds empty prompts to a table without any, for an environment whose reset supplies them."""
-    if not _PROMPT_COLUMNS.isdisjoint(name.lower() for name in table.columns):
-        return table
+    return with_empty_prompts(table) if _PROMPT_COLUMNS.isdisjoint(name.lower() for name in table.columns) else table
+
+
+def with_empty_prompts(table: DataFrame) -> DataFrame:
+    """Adds the column prompt, with one empty user message."""
     return table.withColumn("prompt", functions.expr("array(named_struct('role', 'user', 'content', ''))"))
 
 

@@ -25,6 +25,11 @@ def any_session() -> SparkSession:
     return active() if is_running() else session()
 
 
+def is_distributed(table: Any) -> bool:
+    """Returns whether a table is a DataFrame of Spark or of its pandas API."""
+    return hasattr(table, "sparkSession") or hasattr(table, "to_spark")
+
+
 def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
     """Accepts a Spark or pandas DataFrame, a datasets.Dataset, an Arrow table or a list of dicts or Rows.
 
@@ -34,10 +39,10 @@ def data_frame(table: Any, *, exact: bool = False) -> DataFrame:
     Args:
         exact: Use JSON text wherever a type could change any value, as reward functions receive them all.
     """
-    if hasattr(table, "sparkSession") or hasattr(table, "to_spark"):
+    if is_distributed(table):
         frame: DataFrame = table if hasattr(table, "sparkSession") else table.to_spark()
         return frame
-    rows = _rows(with_encoded_images(table))
+    rows = local_rows(with_encoded_images(table))
     if not rows:
         raise Error("Invalid table: it has no rows")
     fields, columns = [], []
@@ -145,7 +150,8 @@ def _converted(value: Any, kind: DataType) -> Any:
     return float(value) if isinstance(kind, DoubleType) else value
 
 
-def _rows(table: Any) -> list[dict[str, Any]]:
+def local_rows(table: Any) -> list[dict[str, Any]]:
+    """Returns the rows of a table that is not distributed."""
     rows = table
     if has_splits(table):
         raise ArgumentError(

@@ -1,6 +1,5 @@
 package org.waggle.executor;
 
-import org.waggle.executor.task.Preprocessing;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Allocator;
@@ -113,6 +112,7 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.DirectedTask;
 import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
@@ -239,7 +239,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(HeldOut.class, "table", HeldOut.Rows.class)
                 .add(Decontamination.class, "none", Decontamination.None.class)
                 .add(Decontamination.class, "n-grams", Decontamination.NGrams.class)
-.add(Preprocessing.class, "standard", Preprocessing.Standard.class)
-.add(Preprocessing.class, "trl", Preprocessing.Trl.class);
+                .add(Preprocessing.class, "standard", Preprocessing.Standard.class)
+                .add(Preprocessing.class, "trl", Preprocessing.Trl.class);
     }
 }

@@ -240,9 +240,13 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
     }
 
     private YamlNode prompts(String model, Undecided key) {
+        boolean hasOwnTemplate = key.record().values().get("chat-template") instanceof YamlNode.Scalar template
+                && !template.missing()
+                && !template.text().isEmpty();
         return around.guidance(model)
                 .flatMap(saved -> YamlPath.child(RecipeReader.parsed(model, StoredPrompts.write(saved)), "prompts"))
-                .orElseGet(() -> plain(around.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
+                .orElseGet(() ->
+                        plain(hasOwnTemplate || around.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
     }
 
     private static YamlNode.Scalar plain(Object value, Undecided key) {

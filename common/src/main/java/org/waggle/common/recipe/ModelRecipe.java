@@ -146,7 +146,10 @@ public sealed interface ModelRecipe extends Serializable {
                             + " folder is stored, or its adapter was trained).")
             Quantization quantization,
 
-            @Later @Default("''") @Doc("Padding token in place of the tokenizer's. A reward model scores the last token that is not padding. Saved with the model.")
+            @Later
+            @Default("''")
+            @Doc(
+                    "Padding token in place of the tokenizer's. A reward model scores the last token that is not padding. Saved with the model.")
             String padToken,
 
             @Later @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
@@ -158,7 +161,14 @@ public sealed interface ModelRecipe extends Serializable {
         }
 
         /** Keeps the tokenizer's padding token and chat template. */
-        public Pretrained(String path, PromptRecipe prompts, AdapterRecipe adapter, EncoderInput input, boolean truncate, String eosToken, Quantization quantization) {
+        public Pretrained(
+                String path,
+                PromptRecipe prompts,
+                AdapterRecipe adapter,
+                EncoderInput input,
+                boolean truncate,
+                String eosToken,
+                Quantization quantization) {
             this(path, prompts, adapter, input, truncate, eosToken, quantization, "", "");
         }
 

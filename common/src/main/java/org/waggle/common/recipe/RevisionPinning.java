@@ -20,7 +20,9 @@ record RevisionPinning(Recipe recipe, Surroundings around) implements UnaryOpera
                     model.input(),
                     model.truncate(),
                     model.eosToken(),
-                    model.quantization(), model.padToken(), model.chatTemplate());
+                    model.quantization(),
+                    model.padToken(),
+                    model.chatTemplate());
         }
         return component instanceof Reward reward
                 ? reward.asking(name -> recipe.models().containsKey(name) ? name : around.pinned(name))

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset;
 
-import org.waggle.driver.dataset.validation.PreprocessingCheck;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
@@ -21,6 +20,7 @@ import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
 import org.waggle.driver.dataset.validation.Fate;
 import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.PreprocessingCheck;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;

@@ -42,7 +42,9 @@ public record ExampleSequence(String kind, int[] tokens, boolean[] mask, List<Fl
     static List<ExampleSequence> of(TrainingItem item, PhaseRecipe phase) {
         List<TrainingSequence> all = item.sequences();
         return all.size() == 1 || phase.signals().contains(TrainingSignal.DEMONSTRATIONS)
- ? all.stream().map(sequence -> of("completion", sequence, phase)).toList()
+                ? all.stream()
+                        .map(sequence -> of("completion", sequence, phase))
+                        .toList()
                 : List.of(of("chosen", all.get(0), phase), of("rejected", all.get(1), phase));
     }
 

@@ -1,6 +1,5 @@
 package org.waggle.driver.phase;
 
-import org.waggle.executor.tokenizer.LengthLimit;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
@@ -32,6 +31,7 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.PromptInspection;
 import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -138,7 +138,8 @@ public record PhaseExamples(
         Tokenizer tokenizer = inspection.prompts().tokenizer();
         long endless = IntStream.range(0, probed.size())
                 // The data summary counts the rows that lose their end to truncation.
-                .filter(index -> remedy.isPresent() || LengthLimit.of(probed.get(index)).isEmpty())
+                .filter(index ->
+                        remedy.isPresent() || LengthLimit.of(probed.get(index)).isEmpty())
                 .filter(index ->
                         example(index, probed.get(index)).stream().anyMatch(sequence -> lacksStop(sequence, tokenizer)))
                 .count();

@@ -1,13 +1,13 @@
 package org.waggle.executor.gradient;
 
-import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.MaskedTokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Passage;
 import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -59,7 +59,9 @@ public record Replies(Prompts prompts) {
 
     private List<TrainingSequence> stored(Problem problem) {
         return MaskedTokens.storedIn(problem).stream()
-                .map(tokens -> prompts.scored(tokens).map(Replies::sequence).orElseGet(() -> sequence(tokens, tokens.firstTrained())))
+                .map(tokens -> prompts.scored(tokens)
+                        .map(Replies::sequence)
+                        .orElseGet(() -> sequence(tokens, tokens.firstTrained())))
                 .toList();
     }
 
@@ -87,6 +89,7 @@ public record Replies(Prompts prompts) {
         MaskedTokens rest = all.slice(promptTokens, all.length());
         float[] ones = new float[rest.length()];
         Arrays.fill(ones, 1);
-        return new TrainingSequence(Arrays.copyOf(all.ids(), promptTokens), rest.ids(), new float[rest.length()], ones, rest.mask());
+        return new TrainingSequence(
+                Arrays.copyOf(all.ids(), promptTokens), rest.ids(), new float[rest.length()], ones, rest.mask());
     }
 }

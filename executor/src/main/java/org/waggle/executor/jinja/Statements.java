@@ -1,7 +1,7 @@
 package org.waggle.executor.jinja;
 
-import org.waggle.executor.jinja.Statement.Flow;
 import java.util.List;
+import org.waggle.executor.jinja.Statement.Flow;
 
 /** Statements other than loops. */
 final class Statements {

@@ -27,8 +27,8 @@ import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
-import org.waggle.executor.tokenizer.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.TokenizerEdits;
 
 /** The models that a recipe names. */
 public final class Models {
@@ -162,7 +162,8 @@ public final class Models {
                             new Seed(recipe.seed()).at("model").at(name))
                     : folder.writer(name, pretrained.prompts(), head);
             return withAdapter(
-                    RewardModels.withInput(withTokenizer(quantized(opened, pretrained), pretrained), pretrained),
+                    RewardModels.withInput(
+                            withTokenizer(quantized(opened, pretrained), pretrained), pretrained, recipe),
                     pretrained,
                     new Seed(recipe.seed()),
                     source);
@@ -195,12 +196,15 @@ public final class Models {
     }
 
     private static Model withTokenizer(Model model, Pretrained recipe) {
- if (Stream.of(recipe.eosToken(), recipe.padToken(), recipe.chatTemplate()).allMatch(String::isEmpty)) {
+        if (Stream.of(recipe.eosToken(), recipe.padToken(), recipe.chatTemplate())
+                .allMatch(String::isEmpty)) {
             return model;
         }
         ModelSpec spec = model.spec();
         if (spec.media().isPresent()) {
-            throw RunException.input("Invalid models.%s: only a language model has an eos-token, pad-token or chat-template", spec.name());
+            throw RunException.input(
+                    "Invalid models.%s: only a language model has an eos-token, pad-token or chat-template",
+                    spec.name());
         }
         Tokenizer tokenizer =
                 TokenizerCache.prompts(spec.files(), new PromptRecipe.Plain()).tokenizer();

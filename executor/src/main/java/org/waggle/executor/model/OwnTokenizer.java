@@ -19,8 +19,8 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.ChatTemplate;
-import org.waggle.executor.tokenizer.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.TokenizerEdits;
 
 /**
  * The tokenizer of an adapter. It was trained with the one beside it, which is also what transformers opens by its

@@ -14,6 +14,8 @@ import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Decides the scored token and the padding token of the reward models that a run trains. */
@@ -39,9 +41,16 @@ public final class RewardModels {
      *
      * @throws RunException if they are set for a decoder
      */
-    static Model withInput(Model model, Pretrained recipe) {
+    static Model withInput(Model model, Pretrained recipe, Recipe run) {
         if (model.spec().shape().isEncoder()) {
-            ClassifierConfig config = ClassifierConfig.of(model.spec().files()).withInput(recipe.input());
+            // TRL trains on one text, so the model must later be given one.
+            boolean isJoined = recipe.input() == EncoderInput.AUTO
+                    && run.phases().stream()
+                            .filter(phase -> phase.model().equals(model.spec().name()))
+                            .anyMatch(phase -> run.of(phase).task() instanceof RowTask rows
+                                    && rows.preprocessing() instanceof Preprocessing.Trl);
+            ClassifierConfig config = ClassifierConfig.of(model.spec().files())
+                    .withInput(isJoined ? EncoderInput.JOINED : recipe.input());
             return model.with(recipe.truncate() ? config.truncating() : config);
         }
         if (recipe.truncate() || recipe.input() != EncoderInput.AUTO) {

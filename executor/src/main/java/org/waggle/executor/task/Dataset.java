@@ -1,6 +1,5 @@
 package org.waggle.executor.task;
 
-import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +11,7 @@ import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
+import org.waggle.executor.tokenizer.Truncation;
 
 /** Problems from files. */
 @Doc("A dataset in files. It is read once at the start and stored as a snapshot in the run folder.")
@@ -38,8 +38,10 @@ public record Dataset(
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
 
         @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
- @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
- @Later @Default("standard") @Doc(RowTask.PREPROCESSING) Preprocessing preprocessing)
+        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
+
+        @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
+        Preprocessing preprocessing)
         implements RowTask {
     /** Checks every range. */
     public Dataset {
@@ -59,6 +61,31 @@ public record Dataset(
             int maxTokens,
             Unfit tooLong,
             Unfit invalid) {
-        this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None(), Truncation.NONE, new Preprocessing.Standard());
+        this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
+    }
+
+    /** Rows with the standard preprocessing and no truncation. */
+    public Dataset(
+            String path,
+            DataFormat format,
+            Map<String, String> columns,
+            Map<String, String> extract,
+            HeldOut heldOut,
+            int maxTokens,
+            Unfit tooLong,
+            Unfit invalid,
+            Decontamination decontaminate) {
+        this(
+                path,
+                format,
+                columns,
+                extract,
+                heldOut,
+                maxTokens,
+                tooLong,
+                invalid,
+                decontaminate,
+                Truncation.NONE,
+                new Preprocessing.Standard());
     }
 }

@@ -1,7 +1,5 @@
 package org.waggle.executor.task;
 
-import org.waggle.common.recipe.Later;
-import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +9,8 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
+import org.waggle.executor.tokenizer.Truncation;
 
 /** What a phase learns of the samples that came before it. */
 @Doc("Training data queried from the rollouts table of earlier phases. The query runs once, at the start of"
@@ -28,7 +28,7 @@ public record Query(
         @Default("drop") @Doc(RowTask.TOO_LONG) Unfit tooLong,
 
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
- @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
+        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
         implements RowTask {
     /** Checks every range. */
     public Query {
@@ -39,7 +39,13 @@ public record Query(
     }
 
     /** A query whose rows are not truncated. */
-    public Query(String sql, Map<String, String> columns, Map<String, String> extract, int maxTokens, Unfit tooLong, Unfit invalid) {
+    public Query(
+            String sql,
+            Map<String, String> columns,
+            Map<String, String> extract,
+            int maxTokens,
+            Unfit tooLong,
+            Unfit invalid) {
         this(sql, columns, extract, maxTokens, tooLong, invalid, Truncation.NONE);
     }
 
@@ -49,7 +55,18 @@ public record Query(
      * @param rollouts a query that gives the samples
      */
     public Table over(String rollouts) {
-        return new Table("", over(rollouts, sql), columns, extract, new HeldOut.Share(0), maxTokens, tooLong, invalid, decontaminate(), truncate, preprocessing());
+        return new Table(
+                "",
+                over(rollouts, sql),
+                columns,
+                extract,
+                new HeldOut.Share(0),
+                maxTokens,
+                tooLong,
+                invalid,
+                decontaminate(),
+                truncate,
+                preprocessing());
     }
 
     /** Returns this query reading its result's column {@code chat} as the conversation around the prompt. */

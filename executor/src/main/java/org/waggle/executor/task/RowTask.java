@@ -1,7 +1,5 @@
 package org.waggle.executor.task;
 
-import java.util.stream.Stream;
-import org.waggle.executor.tokenizer.Truncation;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -10,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
@@ -18,6 +17,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.tokenizer.Truncation;
 
 /**
  * Problems from rows that Spark reads. A run reads them once and keeps what it made of them in its folder; until then
@@ -104,10 +104,12 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                     + " answer: \"#### (.+)\".";
 
     /** Documentation of {@link #maxTokens}. */
-    String MAX_TOKENS = "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit.";
+    String MAX_TOKENS =
+            "Maximum example length in tokens: the prompt plus any completion in the data. 0 leaves only the model's context length as a limit.";
 
     /** Documentation of {@link #truncate}. */
-    String TRUNCATE = "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.";
+    String TRUNCATE =
+            "Truncates long examples, instead of applying too-long: keep-start or keep-end. A prompt that is sampled from is truncated only by keep-end.";
 
     /** Documentation of {@link #preprocessing}. */
     String PREPROCESSING = "How rows become tokens and loss masks: by Waggle's rules, or by TRL's.";
@@ -204,7 +206,8 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = new TreeMap<>(columns);
         String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));
-        if (text != null && Stream.of(PROMPT, MESSAGES, CHOSEN, COMPLETION, ANSWER).noneMatch(all::containsKey)) {
+        if (text != null
+                && Stream.of(PROMPT, MESSAGES, CHOSEN, COMPLETION, ANSWER).noneMatch(all::containsKey)) {
             all.put(TEXT, text);
             all.put(PROMPT, text);
             all.remove(TEXT, TEXT);

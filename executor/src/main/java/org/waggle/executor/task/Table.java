@@ -1,6 +1,5 @@
 package org.waggle.executor.task;
 
-import org.waggle.executor.tokenizer.Truncation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +9,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
+import org.waggle.executor.tokenizer.Truncation;
 
 /** Problems from a table of Spark's, or from a query. */
 @Doc("A Spark table or SQL query. It is read once at the start and stored as a snapshot in the run folder.")
@@ -34,8 +34,10 @@ public record Table(
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
 
         @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
- @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
- @Later @Default("standard") @Doc(RowTask.PREPROCESSING) Preprocessing preprocessing)
+        @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
+
+        @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
+        Preprocessing preprocessing)
         implements RowTask {
     /** Checks every range. */
     public Table {
@@ -60,7 +62,32 @@ public record Table(
             int maxTokens,
             Unfit tooLong,
             Unfit invalid) {
-        this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None(), Truncation.NONE, new Preprocessing.Standard());
+        this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
+    }
+
+    /** Rows with the standard preprocessing and no truncation. */
+    public Table(
+            String name,
+            String sql,
+            Map<String, String> columns,
+            Map<String, String> extract,
+            HeldOut heldOut,
+            int maxTokens,
+            Unfit tooLong,
+            Unfit invalid,
+            Decontamination decontaminate) {
+        this(
+                name,
+                sql,
+                columns,
+                extract,
+                heldOut,
+                maxTokens,
+                tooLong,
+                invalid,
+                decontaminate,
+                Truncation.NONE,
+                new Preprocessing.Standard());
     }
 
     /** The query for a table, or what is one already; one of the two is empty. */

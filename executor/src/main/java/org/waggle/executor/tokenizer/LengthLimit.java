@@ -1,7 +1,8 @@
 package org.waggle.executor.tokenizer;
 
-import org.waggle.common.data.Problem;
 import java.util.Optional;
+import org.waggle.common.data.Problem;
+
 /**
  * The truncation of one row. It is stored with the row, so that every reader of a snapshot gets the same tokens.
  *
@@ -34,6 +35,8 @@ public record LengthLimit(Truncation mode, int tokens) {
 
     /** Truncates a prompt, but never at its end, where the completion starts. */
     int[] cutPrompt(int[] prompt) {
-        return mode == Truncation.KEEP_END ? cut(MaskedTokens.trainedFrom(prompt, 0)).ids() : prompt;
+        return mode == Truncation.KEEP_END
+                ? cut(MaskedTokens.trainedFrom(prompt, 0)).ids()
+                : prompt;
     }
 }

@@ -1,14 +1,15 @@
 package org.waggle.executor.tokenizer;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Problem;
-import java.util.Arrays;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.List;
+
 /**
  * A sequence with its loss mask.
  *
@@ -26,7 +27,9 @@ public record MaskedTokens(int[] ids, boolean[] mask) {
 
     /** Joins passages. */
     public static MaskedTokens of(List<Passage> passages) {
-        return joined(passages.stream().map(passage -> of(passage.tokens(), i -> passage.said())).toList());
+        return joined(passages.stream()
+                .map(passage -> of(passage.tokens(), i -> passage.said()))
+                .toList());
     }
 
     static MaskedTokens trainedFrom(int[] ids, int first) {
@@ -42,7 +45,9 @@ public record MaskedTokens(int[] ids, boolean[] mask) {
     public static List<MaskedTokens> storedIn(Problem problem) {
         List<MaskedTokens> sequences = new ArrayList<>();
         for (JsonNode stored : ReservedExtra.json(problem, ReservedExtra.TOKENS)) {
-            sequences.add(ofSigned(IntStream.range(0, stored.size()).map(i -> stored.get(i).intValue()).toArray()));
+            sequences.add(ofSigned(IntStream.range(0, stored.size())
+                    .map(i -> stored.get(i).intValue())
+                    .toArray()));
         }
         return sequences;
     }

@@ -138,7 +138,9 @@ public final class Prompts {
 
     private int[] standalone(Problem problem, String completion) {
         int[] ids = tokenizer.encodeSequence(problem.prompt() + completion);
-        return trains(problem, ReservedExtra.VERBATIM) ? ids : tokenizer.specialTokens().withOneBos(ids);
+        return trains(problem, ReservedExtra.VERBATIM)
+                ? ids
+                : tokenizer.specialTokens().withOneBos(ids);
     }
 
     /** Splits a sequence as a reward model reads it; empty for a language model. */
@@ -310,7 +312,9 @@ public final class Prompts {
     }
 
     boolean isChat(Problem problem) {
-        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT) || trains(problem, ReservedExtra.CONTINUATION) || trains(problem, ReservedExtra.VERBATIM);
+        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT)
+                || trains(problem, ReservedExtra.CONTINUATION)
+                || trains(problem, ReservedExtra.VERBATIM);
         return !isRaw && (!problem.chat().isEmpty() || (settings.isPresent() && !isRendered(problem)));
     }
 

@@ -60,7 +60,8 @@ public final class ReservedExtra {
     public static final String ROW = "source-row";
 
     /** All reserved keys. */
-    public static final Set<String> KEYS = Set.of(REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, TRUNCATION, TOKENS, STEPS, COLUMNS, ROW);
+    public static final Set<String> KEYS =
+            Set.of(REPLY, CHOSEN, REJECTED, TEMPLATE_TAIL, TRAINED, TRUNCATION, TOKENS, STEPS, COLUMNS, ROW);
 
     private ReservedExtra() {}
 

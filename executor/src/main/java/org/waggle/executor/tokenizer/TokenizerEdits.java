@@ -1,14 +1,16 @@
 package org.waggle.executor.tokenizer;
 
-import org.waggle.common.recipe.ModelRecipe;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe;
 
-/** Replaces a model's special tokens or chat template in its files, as TRL's trainers do. Checkpoints inherit the files. */
+/**
+ * Replaces a model's special tokens or chat template in its files, as TRL's trainers do. Checkpoints inherit the files.
+ */
 public final class TokenizerEdits {
     private static final String ID = "eos_token_id";
 
@@ -22,7 +24,9 @@ public final class TokenizerEdits {
     public static Map<String, String> withEos(Map<String, String> files, String token, Tokenizer tokenizer) {
         int id = id("eos-token", token, tokenizer);
         Map<String, String> all = withToken(files, "eos_token", token, id);
-        edit(all, Tokenizer.GENERATION_FILE,
+        edit(
+                all,
+                Tokenizer.GENERATION_FILE,
                 generation -> IntStream.concat(IntStream.of(id), IntStream.of(tokenizer.ends()))
                         .distinct()
                         .forEach(generation.putArray(ID)::add));
@@ -34,8 +38,10 @@ public final class TokenizerEdits {
      *
      * @throws RunException if the vocabulary lacks a token
      */
-    public static Map<String, String> applied(Map<String, String> files, ModelRecipe.Pretrained recipe, Tokenizer tokenizer) {
-        Map<String, String> all = recipe.eosToken().isEmpty() ? new TreeMap<>(files) : withEos(files, recipe.eosToken(), tokenizer);
+    public static Map<String, String> applied(
+            Map<String, String> files, ModelRecipe.Pretrained recipe, Tokenizer tokenizer) {
+        Map<String, String> all =
+                recipe.eosToken().isEmpty() ? new TreeMap<>(files) : withEos(files, recipe.eosToken(), tokenizer);
         if (!recipe.chatTemplate().isEmpty()) {
             all.keySet().removeIf(name -> name.startsWith(ChatTemplate.FURTHER));
             all.put(ChatTemplate.FILE, recipe.chatTemplate());

@@ -1,14 +1,15 @@
 package org.waggle.executor.tokenizer;
 
-import java.util.stream.Stream;
-import java.util.Arrays;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import org.waggle.common.failure.RunException;
-import java.util.List;
-import org.waggle.executor.jinja.Template;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.jinja.Template;
+
 /**
  * Tokenizes as TRL's trainers do: a prompt and its completion as one text, whose completion starts where its tokens
  * diverge from those of the prompt alone. A prompt and its completions are all strings, or all lists of messages.
@@ -41,7 +42,8 @@ public record TrlTokens(Prompts prompts, ObjectNode variables) {
         ObjectNode chat = chat(false, prompt, completion);
         char mark = Turns.unused(prompts.render(chat));
         String blocks = prompts.render(chat.deepCopy().put(Template.GENERATION_MARK, String.valueOf(mark)));
-        String marked = blocks.indexOf(mark) >= 0 ? blocks : new Turns(prompts.tokenizer(), prompts::render, chat).marked(mark);
+        String marked =
+                blocks.indexOf(mark) >= 0 ? blocks : new Turns(prompts.tokenizer(), prompts::render, chat).marked(mark);
         String[] spans = marked.split(String.valueOf(mark), -1);
         if (spans.length == 1) {
             throw RunException.input("assistant-only-loss needs an assistant turn, and this conversation has none");

@@ -71,11 +71,36 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                 if (turn.begin() < done || turn.end() < turn.begin()) {
                     throw untold(i);
                 }
-                text.append(whole, done, turn.begin()).append(mark).append(whole, turn.begin(), turn.end()).append(mark);
-                done = turn.end();
+                String context = whole.substring(done, turn.begin());
+                done = afterLineBreaks(whole, turn.end(), upTo(i + 1, false));
+                text.append(context).append(asLast(i, context, whole.substring(turn.begin(), done), mark));
             }
         }
         return text.append(whole, done, whole.length()).toString();
+    }
+
+    /** Includes the line breaks that follow a turn even when no message does. */
+    private static int afterLineBreaks(String whole, int end, String through) {
+        return whole.startsWith("\n", end) && through.startsWith(whole.substring(0, end + 1))
+                ? afterLineBreaks(whole, end + 1, through)
+                : end;
+    }
+
+    /** Restores what the template puts between a turn and its context only in the last turn, and marks the turn. */
+    private String asLast(int message, String context, String turn, char mark) {
+        String before = upTo(message, true);
+        String through = upTo(message + 1, false);
+        int found = through.lastIndexOf(context, through.length() - turn.length() - context.length());
+        if (!through.endsWith(turn) || !through.startsWith(before) || found < 0) {
+            return mark + turn + mark;
+        }
+        int begin = found + context.length();
+        int trained = Math.max(begin, before.length());
+        // The blank line of an empty reasoning block is one token, which the generation prompt starts.
+        if (through.startsWith("\n\n</think>", trained - 1)) {
+            trained++;
+        }
+        return through.substring(begin, trained) + mark + through.substring(trained) + mark;
     }
 
     /** What a template writes behind the end of a turn, such as a line break, is nothing that the model says. */

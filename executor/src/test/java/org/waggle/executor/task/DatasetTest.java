@@ -89,7 +89,7 @@ class DatasetTest {
                         Map.of("prompt", "p"),
                         Map.of(),
                         new HeldOut.Share(0),
- -1,
+                        -1,
                         Unfit.DROP,
                         Unfit.DROP))
                 .hasMessage("Invalid max-tokens: -1 (must be >= 1, or 0 for no limit)");

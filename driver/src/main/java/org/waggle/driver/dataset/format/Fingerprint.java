@@ -37,7 +37,8 @@ public record Fingerprint(byte[] bits) {
 
     /** Returns a key whose bytes sort by a position first. */
     public Fingerprint at(long position) {
-        return new Fingerprint(ByteBuffer.wrap(bits.clone()).putLong(position ^ Long.MIN_VALUE).array());
+        return new Fingerprint(
+                ByteBuffer.wrap(bits.clone()).putLong(position ^ Long.MIN_VALUE).array());
     }
 
     /** 64 of the bits, in hexadecimal digits. */

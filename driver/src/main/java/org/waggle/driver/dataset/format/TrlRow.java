@@ -1,27 +1,28 @@
 package org.waggle.driver.dataset.format;
 
-import org.waggle.executor.tokenizer.ReservedExtra;
-import org.waggle.common.data.Problem;
 import com.fasterxml.jackson.databind.JsonNode;
-import org.waggle.common.storage.Json;
-import java.util.Map;
-import java.util.stream.IntStream;
-import org.waggle.driver.dataset.schema.Values;
-import java.util.TreeMap;
-import org.waggle.driver.dataset.schema.BadRow;
-import java.util.List;
-import com.fasterxml.jackson.databind.node.TextNode;
-import org.waggle.common.data.Chat;
-import java.util.stream.Stream;
-import org.waggle.executor.task.RowTask;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.storage.Json;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
 /**
  * A row as TRL's trainers read it. Its values are all strings, all lists of messages, or all lists of token ids.
  *
  * @param prompt what precedes the completions; may be empty
- * @param completions by role: none, {@code completion}, or {@code chosen} and {@code rejected}
+ * @param completions by role: none, one completion, or a chosen and a rejected one
  * @param variables the row's tools and other template variables
  */
 public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, ObjectNode variables) {
@@ -53,14 +54,20 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         return of(
                 row,
                 settings.hasSharedBeginnings() ? slice(chosen, 0, shared) : prompt(row),
-                Map.of(RowTask.CHOSEN, slice(chosen, shared, length(chosen)), RowTask.REJECTED, slice(rejected, shared, length(rejected))));
+                Map.of(
+                        RowTask.CHOSEN,
+                        slice(chosen, shared, length(chosen)),
+                        RowTask.REJECTED,
+                        slice(rejected, shared, length(rejected))));
     }
 
     private static TrlRow of(RoleValues row, JsonNode prompt, Map<String, JsonNode> completions) throws BadRow {
         SortedMap<String, JsonNode> sorted = new TreeMap<>(completions);
         for (Map.Entry<String, JsonNode> completion : sorted.entrySet()) {
             if (completion.getValue().isArray() != prompt.isArray()) {
-                throw new BadRow("column '%s' and its prompt must both be text, or both be conversations", row.column(completion.getKey()));
+                throw new BadRow(
+                        "column '%s' and its prompt must both be text, or both be conversations",
+                        row.column(completion.getKey()));
             }
         }
         ObjectNode variables = PromptParts.templateInputs(row);
@@ -101,13 +108,16 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
 
     private static JsonNode slice(JsonNode value, int from, int to) {
         return value.isArray()
-                ? JsonNodeFactory.instance.arrayNode().addAll(Json.elements(value).toList().subList(from, to))
+                ? JsonNodeFactory.instance
+                        .arrayNode()
+                        .addAll(Json.elements(value).toList().subList(from, to))
                 : new TextNode(value.asText().substring(from, to));
     }
 
     /** Whether the values are token ids. */
     public boolean isTokenized() {
-        return Stream.concat(Stream.of(prompt), completions.values().stream()).anyMatch(value -> value.path(0).isNumber());
+        return Stream.concat(Stream.of(prompt), completions.values().stream())
+                .anyMatch(value -> value.path(0).isNumber());
     }
 
     /** Returns the problem that samplers and rewards see of the row that this was read from. */
@@ -115,7 +125,8 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         RoleValues row = new RoleValues(settings, json);
         Map<String, String> extra = RowProblem.extra(row);
         completions.forEach((role, value) -> {
-            List<JsonNode> messages = Json.elements(value).filter(JsonNode::isObject).toList();
+            List<JsonNode> messages =
+                    Json.elements(value).filter(JsonNode::isObject).toList();
             extra.put(role, messages.isEmpty() ? value.asText() : Messages.lastText(messages));
             if (!messages.isEmpty()) {
                 WholeReply.keep(role, messages, extra);
@@ -130,6 +141,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
             return new Problem(id, prompt.asText(), answer, extra);
         }
         Chat chat = new Chat(variables.deepCopy().set(RowTask.MESSAGES, prompt).toString());
-        return new Problem(id, prompt.path(Math.max(0, user)).path(Messages.CONTENT).asText(), chat, answer, extra);
+        return new Problem(
+                id, prompt.path(Math.max(0, user)).path(Messages.CONTENT).asText(), chat, answer, extra);
     }
 }

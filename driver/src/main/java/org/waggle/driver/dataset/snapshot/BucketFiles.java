@@ -50,7 +50,9 @@ final class BucketFiles implements AutoCloseable {
             .add(BYTES, DataTypes.LongType)
             .add(COLUMN, DataTypes.StringType)
             .add(REASON, DataTypes.StringType)
-            .add(EXAMPLE, RowPlace.KEPT).add(EXAMPLES, DataTypes.LongType).add(TRUNCATED, DataTypes.LongType);
+            .add(EXAMPLE, RowPlace.KEPT)
+            .add(EXAMPLES, DataTypes.LongType)
+            .add(TRUNCATED, DataTypes.LongType);
 
     private final Storage storage;
     private final Path folder;
@@ -61,7 +63,7 @@ final class BucketFiles implements AutoCloseable {
     private final DropReasons reasons = new DropReasons();
 
     BucketFiles(Storage storage, Path folder, Map<Fate, Packer> packers) {
-this.packers = packers;
+        this.packers = packers;
         this.storage = storage;
         this.folder = folder;
     }
@@ -76,7 +78,8 @@ this.packers = packers;
             row.<String>getAs(Examined.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
             SplitFile file = files.get(fate);
             if (file == null) {
-                file = new SplitFile(ProblemFile.create(storage, path(fate, row.getAs(Examined.BUCKET))), packers.get(fate));
+                file = new SplitFile(
+                        ProblemFile.create(storage, path(fate, row.getAs(Examined.BUCKET))), packers.get(fate));
                 files.put(fate, file);
             }
             file.add(Examined.problem(row));
@@ -89,7 +92,10 @@ this.packers = packers;
         for (Map.Entry<Fate, Long> count : counts.entrySet()) {
             Fate fate = count.getKey();
             SplitFile file = files.get(fate);
-told.add(file == null ? RowFactory.create(fate.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L) : file.finish(fate, count.getValue()));
+            told.add(
+                    file == null
+                            ? RowFactory.create(fate.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L)
+                            : file.finish(fate, count.getValue()));
         }
         absent.forEach((column, rows) -> told.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
         reasons.told()

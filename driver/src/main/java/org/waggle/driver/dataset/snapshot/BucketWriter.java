@@ -1,9 +1,8 @@
 package org.waggle.driver.dataset.snapshot;
 
-import java.util.Map;
-import org.waggle.driver.dataset.validation.Fate;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.Map;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.MapPartitionsFunction;
@@ -12,6 +11,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.validation.Examined;
+import org.waggle.driver.dataset.validation.Fate;
 
 /**
  * Writes the problems of one bucket, sorted by question, held-out ones first, then by content, and says how many rows
@@ -22,7 +22,8 @@ import org.waggle.driver.dataset.validation.Examined;
  * @param deduplicates whether to drop duplicates, and training rows that are also held out
  * @param packers of the splits that are packed
  */
-record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<Fate, Packer> packers) implements MapPartitionsFunction<Row, Row> {
+record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<Fate, Packer> packers)
+        implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
         Neighbours neighbours = new Neighbours();

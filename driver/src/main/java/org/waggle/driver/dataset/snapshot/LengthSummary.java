@@ -1,14 +1,16 @@
 package org.waggle.driver.dataset.snapshot;
 
-import org.waggle.executor.tokenizer.Truncation;
-import org.waggle.executor.task.RowTask;
-import org.waggle.common.data.Split;
 import java.util.ArrayList;
-import org.waggle.driver.dataset.validation.Needs;
 import java.util.List;
 import org.apache.spark.sql.Row;
-import org.waggle.executor.task.Packing;
+import org.waggle.common.data.Split;
 import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.Truncation;
+
 /**
  * Describes what the length limits did to a dataset.
  *
@@ -33,21 +35,34 @@ record LengthSummary(RowTask settings, Needs needs, int contextLength, List<Row>
         boolean isPacked = needs.reply() && settings.preprocessing().packingOf(split) != Packing.NONE;
         if (truncated > 0) {
             String end = settings.truncate() == Truncation.KEEP_END && !isPacked ? "last" : "first";
-            lines.add("truncated: %,d of %,d %s rows, to their %s %,d tokens".formatted(truncated, rows, name, end, settings.maxTokensWithin(contextLength)));
+            lines.add("truncated: %,d of %,d %s rows, to their %s %,d tokens%s"
+                    .formatted(truncated, rows, name, end, settings.maxTokensWithin(contextLength), promptLimit()));
         }
         if (isPacked && rows > 0) {
-            lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens".formatted(rows, name, sum(fate, BucketFiles.EXAMPLES), settings.maxTokens()));
+            lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens"
+                    .formatted(rows, name, sum(fate, BucketFiles.EXAMPLES), settings.maxTokens()));
         }
     }
 
+    private String promptLimit() {
+        return settings.preprocessing() instanceof Preprocessing.Trl rules && rules.maxPromptTokens() > 0
+                ? " and the last %,d of their prompt".formatted(rules.maxPromptTokens())
+                : "";
+    }
+
     private String limits() {
-        int sampled = Math.max(needs.consumers().train().sampledTokens(), needs.consumers().heldOut().sampledTokens());
+        int sampled = Math.max(
+                needs.consumers().train().sampledTokens(),
+                needs.consumers().heldOut().sampledTokens());
         return (settings.maxTokens() == 0 ? "" : "task.max-tokens %d; ".formatted(settings.maxTokens()))
                 + "the model's context length " + contextLength
                 + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
     }
 
     private long sum(Fate fate, String column) {
-        return told.stream().filter(row -> fate.name().equals(row.getAs(BucketFiles.FATE))).mapToLong(row -> row.<Long>getAs(column)).sum();
+        return told.stream()
+                .filter(row -> fate.name().equals(row.getAs(BucketFiles.FATE)))
+                .mapToLong(row -> row.<Long>getAs(column))
+                .sum();
     }
 }

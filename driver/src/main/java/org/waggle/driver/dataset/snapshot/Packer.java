@@ -1,20 +1,21 @@
 package org.waggle.driver.dataset.snapshot;
 
-import java.util.stream.Stream;
-import org.waggle.executor.tokenizer.Truncation;
-import java.util.Map;
-import org.waggle.executor.tokenizer.ReservedExtra;
-import org.waggle.executor.task.RowTask;
-import java.util.stream.IntStream;
-import org.waggle.common.data.Problem;
-import java.util.TreeSet;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.io.Serializable;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Problem;
 import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.tokenizer.Truncation;
+
 /**
  * Packs rows into examples, as TRL's {@code pack_dataset} does. Best-fit decreasing is from arXiv:2404.10830.
  *
@@ -29,14 +30,23 @@ record Packer(Packing strategy, int packTokens, int sequenceTokens) implements S
 
     /** Returns one problem for each pack of tokenized rows. Sequences without a trained token are left out. */
     List<Problem> packed(List<Problem> rows) {
-        List<MaskedTokens> sequences = rows.stream().flatMap(row -> MaskedTokens.storedIn(row).stream()).toList();
+        List<MaskedTokens> sequences = rows.stream()
+                .flatMap(row -> MaskedTokens.storedIn(row).stream())
+                .toList();
         Stream<List<MaskedTokens>> packs = strategy == Packing.WRAPPED
                 ? pieces(MaskedTokens.joined(sequences)).map(List::of)
                 : bestFit(sequences.stream().flatMap(this::pieces)).stream();
         // Hints about the chat template need a conversation. Copies of a long document would only take room.
         Problem first = rows.get(0);
         Problem sample = new LengthLimit(Truncation.KEEP_START, sequenceTokens)
-                .storedIn(first.chat().isEmpty() ? new Problem(first.id(), "", "", Map.of(ReservedExtra.TRAINED, ReservedExtra.VERBATIM, RowTask.COMPLETION, "")) : first);
+                .storedIn(
+                        first.chat().isEmpty()
+                                ? new Problem(
+                                        first.id(),
+                                        "",
+                                        "",
+                                        Map.of(ReservedExtra.TRAINED, ReservedExtra.VERBATIM, RowTask.COMPLETION, ""))
+                                : first);
         return packs.map(pack -> pack.stream().filter(MaskedTokens::isTrained).toList())
                 .filter(pack -> !pack.isEmpty())
                 .map(pack -> MaskedTokens.store(pack, sample))
@@ -52,7 +62,9 @@ record Packer(Packing strategy, int packTokens, int sequenceTokens) implements S
     private List<List<MaskedTokens>> bestFit(Stream<MaskedTokens> sequences) {
         List<List<MaskedTokens>> packs = new ArrayList<>();
         TreeSet<Room> open = new TreeSet<>(Comparator.comparingInt(Room::tokens).thenComparingInt(Room::since));
-        List<MaskedTokens> sorted = sequences.sorted(Comparator.comparingInt(MaskedTokens::length).reversed()).toList();
+        List<MaskedTokens> sorted = sequences
+                .sorted(Comparator.comparingInt(MaskedTokens::length).reversed())
+                .toList();
         for (int i = 0; i < sorted.size(); i++) {
             MaskedTokens sequence = sorted.get(i);
             Room room = open.tailSet(new Room(sequence.length(), 0, 0), true).pollFirst();

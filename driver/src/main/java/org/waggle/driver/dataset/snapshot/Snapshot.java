@@ -1,13 +1,11 @@
 package org.waggle.driver.dataset.snapshot;
 
-import java.util.EnumMap;
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.executor.task.Packing;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +54,8 @@ import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -86,7 +86,10 @@ public record Snapshot(
 
     /** Refuses names of columns that no row has. */
     private SnapshotManifest checked(SnapshotManifest manifest, Origin origin) {
-        long problems = manifest.counts().entrySet().stream().filter(count -> count.getKey().isKept()).mapToLong(Map.Entry::getValue).sum();
+        long problems = manifest.counts().entrySet().stream()
+                .filter(count -> count.getKey().isKept())
+                .mapToLong(Map.Entry::getValue)
+                .sum();
         List<String> empty = manifest.absent().entrySet().stream()
                 .filter(column -> column.getValue() == problems)
                 .map(Map.Entry::getKey)
@@ -234,10 +237,13 @@ public record Snapshot(
             Packing packing = settings.preprocessing().packingOf(split);
             if (packing != Packing.NONE && model != null && needs.reply()) {
                 int longest = settings.maxTokensWithin(model.shape().maxPositions());
-                packers.put(split == Split.TRAIN ? Fate.TRAIN : Fate.HELD_OUT, new Packer(packing, settings.maxTokens(), longest));
+                packers.put(
+                        split == Split.TRAIN ? Fate.TRAIN : Fate.HELD_OUT,
+                        new Packer(packing, settings.maxTokens(), longest));
             }
         }
-        return new BucketWriter(hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
+        return new BucketWriter(
+                hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
     private SnapshotManifest manifest(List<Row> told, List<Origin> sources, List<String> fileSummary) {
@@ -262,7 +268,8 @@ public record Snapshot(
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
                 // Which older runs have without these keys.
-                settings.toString().replaceAll(", (decontaminate=None\\[]|truncate=NONE|preprocessing=Standard\\[])", ""),
+                settings.toString()
+                        .replaceAll(", (decontaminate=None\\[]|truncate=NONE|preprocessing=Standard\\[])", ""),
                 counts,
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
@@ -288,7 +295,9 @@ public record Snapshot(
     }
 
     private List<String> lengths(List<Row> told) {
-        return model == null ? List.of() : new LengthSummary(settings, needs, model.shape().maxPositions(), told).lines();
+        return model == null
+                ? List.of()
+                : new LengthSummary(settings, needs, model.shape().maxPositions(), told).lines();
     }
 
     private List<Dropped> dropped(List<Row> told) {

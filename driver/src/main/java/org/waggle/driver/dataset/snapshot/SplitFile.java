@@ -1,14 +1,15 @@
 package org.waggle.driver.dataset.snapshot;
 
 import java.io.IOException;
-import org.waggle.common.data.Problem;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.Row;
-import org.waggle.executor.tokenizer.LengthLimit;
 import org.apache.spark.sql.RowFactory;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.executor.tokenizer.LengthLimit;
+
 /** Writes the rows that one bucket has of one split, packed if there is a packer. */
 final class SplitFile implements AutoCloseable {
 
@@ -42,7 +43,8 @@ final class SplitFile implements AutoCloseable {
     /** Finishes the file, and describes it as a row of {@link BucketFiles#TOLD}. */
     Row finish(Fate fate, long rows) throws IOException {
         flush();
-        return RowFactory.create(fate.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);
+        return RowFactory.create(
+                fate.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);
     }
 
     @Override

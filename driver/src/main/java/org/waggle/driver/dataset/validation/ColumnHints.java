@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.executor.task.Preprocessing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /** Reports inferred column roles that train on something else than TRL would, or than the data suggest. */
@@ -20,7 +20,8 @@ record ColumnHints(RowTask settings, Needs needs, Schema schema) {
             Pattern.compile("(?i)\\s*(category|class|intent|sentiment|topic|emotion|tag|labels?)(_\\w+)?\\s*");
 
     List<String> lines() {
-        if (needs.consumers().phases().isEmpty() || settings.preprocessing() instanceof Preprocessing.Trl
+        if (needs.consumers().phases().isEmpty()
+                || settings.preprocessing() instanceof Preprocessing.Trl
                 || !DatasetFormats.inferred(schema).equals(settings.columns())) {
             return List.of();
         }

@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.common.data.Split;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Split;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;

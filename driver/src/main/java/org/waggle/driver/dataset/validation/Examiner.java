@@ -1,15 +1,10 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.common.data.Split;
-import org.waggle.driver.dataset.schema.Values;
-import org.waggle.executor.task.Preprocessing;
-import java.util.List;
-import java.util.Optional;
-import org.waggle.executor.tokenizer.MaskedTokens;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,6 +14,7 @@ import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
+import org.waggle.common.data.Split;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
@@ -28,15 +24,18 @@ import org.waggle.driver.dataset.format.NoPreference;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.schema.Values;
 import org.waggle.driver.dataset.source.MediaRows;
 import org.waggle.driver.dataset.source.RowDecoder;
 import org.waggle.driver.dataset.source.RowPlace;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Labels;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Unfit;
-import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
@@ -147,7 +146,8 @@ public record Examiner(
 
     /** An environment builds its own conversation of a row. */
     private Optional<TrlReader> trl() {
-        return settings.preprocessing() instanceof Preprocessing.Trl rules && !needs.consumers().openEpisodes()
+        return settings.preprocessing() instanceof Preprocessing.Trl rules
+                        && !needs.consumers().openEpisodes()
                 ? Optional.of(new TrlReader(settings, rules, needs))
                 : Optional.empty();
     }
@@ -180,13 +180,16 @@ public record Examiner(
             return new LengthCheck.Result(problem, "", true);
         }
         LengthCheck check = new LengthCheck(settings, needs, model.value(), split);
-        List<MaskedTokens> sequences = trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
+        List<MaskedTokens> sequences =
+                trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
         return sequences.isEmpty() ? check.of(problem) : check.of(problem, sequences);
     }
 
     private Fingerprint sortKey(JsonNode row, Fingerprint question) throws BadRow {
         String column = settings.orderColumn().orElse(null);
-        if (column == null || (settings.preprocessing().shuffle() && Values.optional(row, column).isEmpty())) {
+        if (column == null
+                || (settings.preprocessing().shuffle()
+                        && Values.optional(row, column).isEmpty())) {
             return question;
         }
         try {

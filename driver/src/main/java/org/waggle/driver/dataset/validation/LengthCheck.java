@@ -1,22 +1,24 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.common.data.Problem;
-import org.waggle.executor.tokenizer.EpisodeFormat;
-import org.waggle.executor.policy.ModelSpec;
-import java.util.stream.IntStream;
-import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.common.data.Split;
 import java.util.ArrayList;
-import org.waggle.common.data.TrainingSequence;
-import org.waggle.executor.gradient.Replies;
-import org.waggle.driver.dataset.schema.BadRow;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.Packing;
-import org.waggle.executor.tokenizer.Truncation;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.EpisodeFormat;
 import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.common.data.Seed;
+import org.waggle.executor.tokenizer.Truncation;
+
 /** Applies the length limits to the rows of one split. */
 record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) {
 
@@ -32,17 +34,25 @@ record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) 
     Result of(Problem problem) {
         boolean truncates = settings.truncate() != Truncation.NONE;
         long characters = ProblemLength.characters(problem);
-        if (!truncates && model.media().isEmpty() && !model.shape().isEncoder()
-                && characters > ProblemLength.mostCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
-            String most = settings.maxTokens() == 0 ? "the model's context length " + limit() : "max-tokens " + settings.maxTokens();
+        if (!truncates
+                && model.media().isEmpty()
+                && !model.shape().isEncoder()
+                && characters
+                        > ProblemLength.mostCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
+            String most = settings.maxTokens() == 0
+                    ? "the model's context length " + limit()
+                    : "max-tokens " + settings.maxTokens();
             return new Result(problem, "%,d characters (must be at most %s".formatted(characters, most), true);
         }
         ProblemLength length = length(problem);
         if (truncates && withAnswer(length, problem).total() > limit()) {
             Problem cut = new LengthLimit(settings.truncate(), limit()).storedIn(problem);
-            return new Result(cut, promptExcess(cut), sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0));
+            return new Result(
+                    cut, promptExcess(cut), sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0));
         }
-        int trained = split == Split.TRAIN && (needs.reply() || needs.pair()) ? withAnswer(length, problem).total() : 0;
+        int trained = split == Split.TRAIN && (needs.reply() || needs.pair())
+                ? withAnswer(length, problem).total()
+                : 0;
         return new Result(problem, excess(length.total(), Math.max(length.prompt() + sampled(), trained)), true);
     }
 
@@ -59,14 +69,26 @@ record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) 
             case BFD_SPLIT, WRAPPED -> Truncation.NONE;
         };
         LengthLimit limit = new LengthLimit(mode, limit());
-        List<MaskedTokens> kept = whole.stream().map(limit::cut).toList();
+        List<MaskedTokens> kept =
+                whole.stream().map(this::withShortPrompt).map(limit::cut).toList();
         Problem stored = MaskedTokens.store(kept, longest(kept) < longest(whole) ? limit.storedIn(problem) : problem);
         if (packing != Packing.NONE) {
             // Even a row without a trained token takes room in its pack.
             return new Result(stored, "", true);
         }
         String excess = excess(longest(kept), longest(kept));
-        return new Result(stored, excess.isEmpty() ? promptExcess(stored) : excess, kept.stream().allMatch(MaskedTokens::isTrained));
+        return new Result(
+                stored,
+                excess.isEmpty() ? promptExcess(stored) : excess,
+                kept.stream().allMatch(MaskedTokens::isTrained));
+    }
+
+    private MaskedTokens withShortPrompt(MaskedTokens side) {
+        return needs.pair()
+                        && settings.preprocessing() instanceof Preprocessing.Trl rules
+                        && rules.maxPromptTokens() > 0
+                ? side.slice(Math.max(0, side.firstTrained() - rules.maxPromptTokens()), side.length())
+                : side;
     }
 
     private static int longest(List<MaskedTokens> sequences) {
@@ -74,11 +96,14 @@ record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) 
     }
 
     private ProblemLength length(Problem problem) {
-        return ProblemLength.of(model, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
+        return ProblemLength.of(
+                model, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
     }
 
     private ProblemLength withAnswer(ProblemLength length, Problem problem) {
-        return needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION) ? length.withAnswer(model, problem) : length;
+        return needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)
+                ? length.withAnswer(model, problem)
+                : length;
     }
 
     /** Returns the sequences that the phases train on. A held-out row may lack some. */
@@ -109,7 +134,10 @@ record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) 
             return "%d tokens (must be at most max-tokens %d".formatted(rowTokens, settings.maxTokens());
         }
         int context = model.shape().maxPositions();
-        return contextTokens <= context ? "" : "%d tokens with its completion (must be at most the model's context length %d".formatted(contextTokens, context);
+        return contextTokens <= context
+                ? ""
+                : "%d tokens with its completion (must be at most the model's context length %d"
+                        .formatted(contextTokens, context);
     }
 
     private int limit() {

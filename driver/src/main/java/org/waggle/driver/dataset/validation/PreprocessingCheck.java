@@ -1,17 +1,18 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.executor.task.Preprocessing;
-import org.waggle.common.spi.Task;
-import org.waggle.executor.tokenizer.Truncation;
-import org.waggle.executor.task.RowTask;
-import org.waggle.executor.policy.ModelSpec;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.waggle.common.data.Split;
-import java.util.List;
-import org.waggle.executor.task.Packing;
 import org.waggle.common.failure.RunException;
-import java.util.Set;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.Truncation;
+
 /** Refuses truncation and preprocessing settings that the readers of a dataset cannot honor. */
 public record PreprocessingCheck(RowTask settings, Needs needs, ModelSpec model) {
 
@@ -24,32 +25,69 @@ public record PreprocessingCheck(RowTask settings, Needs needs, ModelSpec model)
     public void require(Task task) {
         boolean isText = model.media().isEmpty() && !needs.label();
         if (settings.truncate() != Truncation.NONE) {
-            require(!model.shape().isEncoder(), "truncate", "an encoder needs its special tokens (set the model's key truncate instead)");
-            require(isText && !needs.consumers().openEpisodes(), "truncate", "episodes, labelled completions and image prompts cannot be truncated (remove it, or raise task.max-tokens)");
+            require(
+                    !model.shape().isEncoder(),
+                    "truncate",
+                    "an encoder needs its special tokens (set the model's key truncate instead)");
+            require(
+                    isText && !needs.consumers().openEpisodes(),
+                    "truncate",
+                    "episodes, labelled completions and image prompts cannot be truncated (remove it, or raise task.max-tokens)");
         }
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
-            require(isText && task instanceof RowTask, "preprocessing", "trl reads only text, directly for sft, pairs and rl phases (use standard)");
+            require(
+                    isText && task instanceof RowTask,
+                    "preprocessing",
+                    "trl reads only text, directly for sft, pairs and rl phases (use standard)");
             requireOneReading();
-            require(rules.shuffle() || settings.orderColumn().isPresent(), "preprocessing.shuffle", "rows have no order of their own (name an integer column as row_order in task.columns)");
-            Stream.of(Split.values()).filter(split -> rules.packingOf(split) != Packing.NONE).forEach(this::requirePackable);
+            require(
+                    rules.maxPromptTokens() == 0
+                            || (!needs.reply()
+                                    && needs.consumers().sampledTokens(Split.TRAIN) == 0
+                                    && model.shape().hasLmHead()),
+                    "preprocessing.max-prompt-tokens",
+                    "it is for a policy's preference pairs (set task.max-tokens and task.truncate)");
+            require(
+                    rules.shuffle() || settings.orderColumn().isPresent(),
+                    "preprocessing.shuffle",
+                    "rows have no order of their own (name an integer column as row_order in task.columns)");
+            Stream.of(Split.values())
+                    .filter(split -> rules.packingOf(split) != Packing.NONE)
+                    .forEach(this::requirePackable);
         }
     }
 
     /** The snapshot stores one set of tokens for each row. */
     private void requireOneReading() {
-        long models = needs.consumers().phases().stream().map(PhaseRecipe::model).distinct().count();
-        require(models <= 1 && !(needs.reply() && needs.pair()), "preprocessing", "trl tokenizes rows for one model, and for either SFT or pairs (give each phase its own task)");
-        require(!(needs.reply() && needs.consumers().openEpisodes()), "preprocessing", "trl cannot train on an environment's expert (use standard)");
+        long models = needs.consumers().phases().stream()
+                .map(PhaseRecipe::model)
+                .distinct()
+                .count();
+        require(
+                models <= 1 && !(needs.reply() && needs.pair()),
+                "preprocessing",
+                "trl tokenizes rows for one model, and for either SFT or pairs (give each phase its own task)");
+        require(
+                !(needs.reply() && needs.consumers().openEpisodes()),
+                "preprocessing",
+                "trl cannot train on an environment's expert (use standard)");
         List<String> parts = settings.columns().keySet().stream()
-                .filter(role -> RowTask.isPromptPart(role) && !Set.of(RowTask.TOOLS, RowTask.TEMPLATE_VARIABLES).contains(role))
+                .filter(role -> RowTask.isPromptPart(role)
+                        && !Set.of(RowTask.TOOLS, RowTask.TEMPLATE_VARIABLES).contains(role))
                 .toList();
-        require(parts.isEmpty(), "preprocessing", "trl adds no columns to a prompt (set task.columns without %s)".formatted(String.join(", ", parts)));
+        require(
+                parts.isEmpty(),
+                "preprocessing",
+                "trl adds no columns to a prompt (set task.columns without %s)".formatted(String.join(", ", parts)));
     }
 
     private void requirePackable(Split split) {
         String key = split == Split.TRAIN ? "preprocessing.packing" : "preprocessing.held-out-packing";
         require(settings.maxTokens() > 0, key, "packs need a length (set task.max-tokens)");
-        require(!needs.pair() && needs.consumers().sampledTokens(split) == 0, key, "only SFT rows that are not sampled from can be packed (remove it)");
+        require(
+                !needs.pair() && needs.consumers().sampledTokens(split) == 0,
+                key,
+                "only SFT rows that are not sampled from can be packed (remove it)");
     }
 
     private static void require(boolean condition, String key, String reason) {

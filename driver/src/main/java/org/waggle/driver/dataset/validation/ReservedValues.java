@@ -1,11 +1,11 @@
 package org.waggle.driver.dataset.validation;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Messages;
@@ -59,6 +59,9 @@ public record ReservedValues(RowTask settings, Needs needs) {
                     .filter(name -> !name.equals(RowTask.PROMPT) && row.has(name))
                     .forEach(name -> values.set(name, row.get(name)));
         }
+        if (typed.path("values") instanceof ObjectNode values) {
+            settings.orderColumn().ifPresent(values::remove);
+        }
         // A system message in some rows must not change the type of a function's arguments.
         if (roles.containsKey(RowTask.PROMPT)
                 && !roles.containsKey(RowTask.CHAT)
@@ -75,7 +78,7 @@ public record ReservedValues(RowTask settings, Needs needs) {
                 .filter(name ->
                         OWN_ARGUMENTS.stream().map(settings.columns()::get).noneMatch(name::equals))
                 .filter(name -> !settings.orderColumn().equals(Optional.of(name)))
-.sorted()
+                .sorted()
                 .toList();
     }
 }

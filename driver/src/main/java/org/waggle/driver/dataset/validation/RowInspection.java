@@ -1,6 +1,5 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.common.failure.RunException;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.EnumMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.Messages;
 import org.waggle.driver.dataset.format.RenderedChat;

@@ -1,21 +1,22 @@
 package org.waggle.driver.dataset.validation;
 
-import org.waggle.common.data.Problem;
 import com.fasterxml.jackson.databind.JsonNode;
-import org.waggle.common.storage.Json;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.waggle.executor.tokenizer.TrlTokens;
-import java.util.Arrays;
-import org.waggle.driver.dataset.schema.Values;
-import java.util.ArrayList;
-import org.waggle.executor.task.Preprocessing;
-import java.util.List;
-import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.common.data.Problem;
+import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.TrlRow;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.tokenizer.TrlTokens;
+
 /**
  * Converts rows to problems under {@link Preprocessing.Trl}.
  *
@@ -57,14 +58,22 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, Needs needs) 
         if (row.isTokenized()) {
             return List.of(tokenized(json));
         }
-        List<MaskedTokens> example = List.of(rules.assistantOnlyLoss() ? tokens.assistantTurns(row.prompt(), completion) : tokens.whole(row.prompt(), completion));
-        return rules.completionOnlyLoss() && has(RowTask.COMPLETION) ? tokens.withoutPrompt(row.prompt(), example) : example;
+        List<MaskedTokens> example = List.of(
+                rules.assistantOnlyLoss()
+                        ? tokens.assistantTurns(row.prompt(), completion)
+                        : tokens.whole(row.prompt(), completion));
+        return rules.completionOnlyLoss() && has(RowTask.COMPLETION)
+                ? tokens.withoutPrompt(row.prompt(), example)
+                : example;
     }
 
     private List<MaskedTokens> pair(JsonNode json, TrlRow row, TrlTokens tokens) throws BadRow {
         List<MaskedTokens> pair = new ArrayList<>();
         for (Map.Entry<String, JsonNode> side : row.completions().entrySet()) {
-            pair.add(row.isTokenized() ? MaskedTokens.of(integers(json, side.getKey()), i -> true) : tokens.whole(row.prompt(), side.getValue()));
+            pair.add(
+                    row.isTokenized()
+                            ? MaskedTokens.of(integers(json, side.getKey()), i -> true)
+                            : tokens.whole(row.prompt(), side.getValue()));
         }
         if (!row.isTokenized() && tokens.prompts().scored(pair.get(0)).isEmpty()) {
             return tokens.withoutPrompt(row.prompt(), pair);
@@ -90,7 +99,9 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, Needs needs) 
 
     /** Returns ones if no column has the role. */
     private int[] perToken(JsonNode json, String role, int tokens) throws BadRow {
-        int[] values = has(role) ? integers(json, role) : IntStream.generate(() -> 1).limit(tokens).toArray();
+        int[] values = has(role)
+                ? integers(json, role)
+                : IntStream.generate(() -> 1).limit(tokens).toArray();
         if (values.length != tokens) {
             throw new BadRow("column '%s' must have one value for each token", column(role));
         }

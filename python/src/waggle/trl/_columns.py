@@ -1,0 +1,112 @@
+"""Chooses the columns that each of TRL's trainers reads."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from contextlib import suppress
+from typing import Any
+
+from pyspark.sql import DataFrame
+
+from waggle.errors import Error
+
+_TEMPLATE_INPUTS = ("tools", "chat_template_kwargs")
+_MASKS = ("completion_mask", "assistant_masks")
+
+_Row = dict[str, Any]
+
+
+def roles(kind: str, args: Any, table: DataFrame, *, is_formatted: bool) -> dict[str, str]:
+    """Returns `task.columns` for a trainer of this kind, judging by the first row.
+
+    Raises:
+        Error: If the table has none of the trainer's formats.
+    """
+    first = table.first()
+    if first is None:
+        raise Error("Invalid dataset: it has no rows")
+    row = first.asDict(recursive=True)
+    if images := _present(row, "image", "images"):
+        raise Error(f"Invalid dataset: it has the column {min(images)} (these trainers read only text; remove the column)")
+    if kind == "sft":
+        return _of_tokens(args, row) if "input_ids" in row or is_prepared(args) else _of_example(args, row, is_formatted)
+    if kind in ("dpo", "reward"):
+        return _of_pair(kind, row)
+    _require(row, "prompt")
+    return _prompt(row)
+
+
+def is_prepared(args: Any) -> bool:
+    """Returns whether SFT is to use rows as they are, without truncation or packing."""
+    return bool((getattr(args, "dataset_kwargs", None) or {}).get("skip_prepare_dataset"))
+
+
+def masks_prompt(args: Any, columns: Collection[str]) -> bool:
+    """Returns the value of completion_only_loss, whose default depends on the columns."""
+    given = args.completion_only_loss
+    return bool("prompt" in columns and "completion" in columns if given is None else given)
+
+
+def _of_tokens(args: Any, row: _Row) -> dict[str, str]:
+    _require(row, "input_ids", otherwise="remove skip_prepare_dataset")
+    if "seq_lengths" in row:
+        raise Error("Invalid dataset: it is already packed (pass the rows before pack_dataset, and set packing=True)")
+    return _present(row, "input_ids", "labels", *_MASKS)
+
+
+def _of_example(args: Any, row: _Row, is_formatted: bool) -> dict[str, str]:
+    if is_formatted and masks_prompt(args, row):
+        raise Error(
+            "Cannot use formatting_func with a completion-only loss (remove it, or rename the prompt and completion columns)"
+        )
+    if "prompt" in row and "completion" in row:
+        found = _prompt(row) | {"completion": "completion"}
+    elif "from" in _first_message(row.get("conversations")):
+        found = {"messages": "conversations"}
+    elif _first_message(row.get("messages")):
+        found = {"messages": "messages"}
+    else:
+        _require(row, args.dataset_text_field, otherwise="have messages, or prompt and completion; or set dataset_text_field")
+        found = {"messages" if _first_message(row[args.dataset_text_field]) else "text": args.dataset_text_field}
+    if is_formatted and found != {"text": "text"}:
+        print(f"hint: as in TRL, {' and '.join(found.values())} is trained on, not what formatting_func returns (rename it)")
+    if args.assistant_only_loss and "messages" not in found:
+        raise Error("Cannot use assistant_only_loss: the dataset is not conversational (pass lists of messages, or remove it)")
+    return found | (_present(row, *_TEMPLATE_INPUTS) if "messages" in found else {})
+
+
+def _of_pair(kind: str, row: _Row) -> dict[str, str]:
+    margin = {"chosen_margin": "margin"} if kind == "reward" and "margin" in row else {}
+    for suffix in ("_ids", "_input_ids"):
+        tokenized = {side: side + suffix for side in ("chosen", "rejected")}
+        if kind == "reward" and all(name in row for name in tokenized.values()):
+            return tokenized | margin
+    _require(row, "chosen", "rejected")
+    found = _present(row, "chosen", "rejected", *_TEMPLATE_INPUTS) | margin
+    # UltraFeedback repeats the first message of its conversations as a string.
+    is_repeated = not _first_message(row.get("prompt")) and _first_message(row["chosen"]).get("role") in ("system", "user")
+    return found if "prompt" not in row or is_repeated else found | _prompt(row)
+
+
+def _prompt(row: _Row) -> dict[str, str]:
+    return {"messages" if _first_message(row["prompt"]) else "prompt": "prompt"}
+
+
+def _first_message(value: Any) -> _Row:
+    """Empty unless the value is a conversation, which a table may hold as JSON text."""
+    if isinstance(value, str):
+        with suppress(ValueError):
+            value = json.loads(value)
+    first = value[0] if isinstance(value, list) and value else None
+    return first if isinstance(first, dict) and ("role" in first or "from" in first) else {}
+
+
+def _present(row: _Row, *names: str) -> dict[str, str]:
+    return {name: name for name in names if name in row}
+
+
+def _require(row: _Row, *names: str, otherwise: str = "") -> None:
+    if any(name not in row for name in names):
+        wanted = " and ".join(names) + (f", or {otherwise}" if otherwise else "")
+        raise Error(f"Invalid dataset: it has the columns {', '.join(row)} (must have {wanted})")

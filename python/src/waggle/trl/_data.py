@@ -1,0 +1,218 @@
+"""Gives datasets, and the config fields about them, the meaning that they have in TRL."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from pyspark.sql import Column, DataFrame, functions
+
+from waggle._environments import with_empty_prompts
+from waggle._tables import data_frame, is_distributed, local_rows
+from waggle.errors import Error
+from waggle.trl import _columns, _templates
+from waggle.trl._fields import honored, without_effect
+from waggle.trl._plan import Plan
+
+FIELDS = (
+    honored("max_length truncation_mode", "`task.max-tokens` and `task.truncate`; reward modeling drops long pairs"),
+    honored("max_prompt_length", "keeps the end of a longer prompt, as older TRL did"),
+    honored("dataset_text_field", "`task.columns`"),
+    honored("dataset_kwargs", "`skip_prepare_dataset`, for rows with `input_ids`"),
+    honored("completion_only_loss assistant_only_loss packing packing_strategy eval_packing", "`task.preprocessing`"),
+    honored("shuffle_dataset train_sampling_strategy data_seed", "sequential order is TRL's; a random order is Waggle's own"),
+    honored("chat_template_path chat_template_kwargs eos_token pad_token", "keys of the model; the vocabulary is not extended"),
+    honored("remove_unused_columns", "hides the other columns from reward functions", "grpo rloo"),
+    without_effect("remove_unused_columns", "only TRL's columns are read", "sft dpo reward"),
+    without_effect("group_by_length length_column_name", "each random batch is sorted by length, to save padding"),
+)
+
+_ORDER = "waggle_row_order"
+_CHOICES = {
+    "truncation_mode": ("keep_start", "keep_end"),
+    "packing_strategy": ("bfd", "bfd_split", "wrapped"),
+    "train_sampling_strategy": ("random", "sequential", "group_by_length", "batch_rebalance"),
+}
+# By library and class. transformers' DataCollatorForLanguageModeling also rewrites the labels.
+_PADDING_COLLATORS = {
+    ("trl", "DataCollatorForLanguageModeling"),
+    ("trl", "DataCollatorForPreference"),
+    ("transformers", "DataCollatorForSeq2Seq"),
+}
+
+FormattingFunc = Callable[[dict[str, Any]], Any]
+
+
+@dataclass(frozen=True)
+class Data:
+    """The tables to fit, and the recipe values that say how to read them. An environment may need no table."""
+
+    train: DataFrame | None
+    held_out: DataFrame | None
+    settings: dict[str, Any]
+
+
+def translate(plan: Plan) -> None:
+    """Checks the fields and arguments that need no look at the rows, and sets the tokenizer's keys."""
+    args = plan.args
+    for name, choices in _CHOICES.items():
+        if getattr(args, name, choices[0]) not in choices:
+            plan.refuse(name, f"use one of {', '.join(choices)}")
+    for name in ("max_length", "max_prompt_length"):
+        if (length := getattr(args, name, None)) is not None and length < 1:
+            plan.refuse(name, "use a positive number of tokens, or None for no limit")
+    if args.train_sampling_strategy in ("group_by_length", "batch_rebalance"):
+        plan.ignore("train_sampling_strategy")
+    if plan.kind == "sft":
+        if (args.packing or args.eval_packing) and args.max_length is None:
+            plan.refuse("max_length", "packing needs a length")
+        for key in sorted(set(args.dataset_kwargs or ()) - {"skip_prepare_dataset"}):
+            plan.ignore(f"dataset_kwargs.{key}")
+    _check_arguments(plan)
+    for name in ("eos_token", "pad_token"):
+        if token := getattr(args, name, None):
+            plan.settings[f"models.policy.{name.replace('_', '-')}"] = token
+    if getattr(args, "chat_template_path", None):
+        _templates.translate(plan)
+
+
+def _check_arguments(plan: Plan) -> None:
+    for name in ("train_dataset", "eval_dataset"):
+        if remedy := _unreadable(plan.given.get(name)):
+            plan.refuse(name, remedy)
+    if (collator := plan.given.get("data_collator")) is None:
+        return
+    origin = (type(collator).__module__.partition(".")[0], type(collator).__name__)
+    if origin in _PADDING_COLLATORS and getattr(collator, "max_length", None) is None:
+        plan.ignore("data_collator")
+    else:
+        plan.refuse(
+            "data_collator",
+            "remove it; mask tokens with completion_only_loss, assistant_only_loss, or the columns input_ids and labels",
+        )
+
+
+def _unreadable(dataset: Any) -> str | None:
+    if isinstance(dataset, Mapping):
+        return f"pass one of its datasets ({', '.join(map(str, dataset))}), and others to evaluate(dataset, metric_key_prefix=…)"
+    if any(base.__name__ == "IterableDataset" for base in type(dataset).__mro__):
+        return "a stream may not end; pass list(dataset.take(n)), or a Spark DataFrame of its files"
+    return None
+
+
+def prepare(
+    kind: str,
+    args: Any,
+    train_dataset: Any,
+    eval_dataset: Any,
+    *,
+    formatting_func: FormattingFunc | None = None,
+    has_environment: bool = False,
+) -> Data:
+    """Returns the datasets as a trainer of this kind reads them. The first training row decides the columns.
+
+    Args:
+        has_environment: Whether an environment supplies the prompts of rows that have none.
+
+    Raises:
+        Error: If a dataset has none of the trainer's formats.
+    """
+    if train_dataset is None:
+        return Data(None, eval_dataset, _prompt_format(args, {}))
+
+    def read(name: str, dataset: Any) -> DataFrame:
+        table = _table(name, dataset, formatting_func)
+        return with_empty_prompts(table) if has_environment and "prompt" not in table.columns else table
+
+    train = read("train_dataset", train_dataset)
+    roles = _columns.roles(kind, args, train, is_formatted=formatting_func is not None)
+    keeps_all = kind in ("grpo", "rloo") and not args.remove_unused_columns
+
+    def ordered(table: DataFrame, order: Column) -> DataFrame:
+        kept = table.drop(*(name for name in table.columns if not keeps_all and name not in roles.values()))
+        return kept.withColumn(_ORDER, order)
+
+    settings = {"task.columns": roles | {"row_order": _ORDER}, **_limits(kind, args), **_prompt_format(args, roles)}
+    settings["task.preprocessing"] = {
+        "type": "trl",
+        "shuffle": not _is_sequential(kind, args),
+        **_rules(kind, args, train.columns),
+    }
+    train = ordered(train, _order(kind, args, is_local=not is_distributed(train_dataset)))
+    if eval_dataset is None:
+        return Data(train, None, settings | {"task.held-out": 0})
+    held_out = read("eval_dataset", eval_dataset)
+    return Data(train, ordered(held_out, functions.monotonically_increasing_id()), settings)
+
+
+def _table(name: str, dataset: Any, formatting_func: FormattingFunc | None) -> DataFrame:
+    if remedy := _unreadable(dataset):
+        raise Error(f"Invalid {name}: a {type(dataset).__name__} ({remedy})")
+    if formatting_func is None:
+        return data_frame(dataset, exact=True)
+    if not is_distributed(dataset):
+        rows = [row if "input_ids" in row else row | {"text": _formatted(formatting_func, row)} for row in local_rows(dataset)]
+        return data_frame(rows, exact=True)
+    table = data_frame(dataset)
+    if "input_ids" in table.columns:
+        return table
+    # A mistake is reported from the driver. The UDF must not refer to this module, which executors may lack.
+    for first in table.take(1):
+        _formatted(formatting_func, first.asDict(recursive=True))
+    text = functions.udf(lambda row: formatting_func(row.asDict(recursive=True)), "string", useArrow=False)
+    return table.withColumn("text", text(functions.struct("*")))
+
+
+def _formatted(formatting_func: FormattingFunc, row: dict[str, Any]) -> str:
+    text = formatting_func(row)
+    if not isinstance(text, str):
+        raise Error(f"Invalid formatting_func: it returned a {type(text).__name__} (must take one row and return one string)")
+    return text
+
+
+def _is_sequential(kind: str, args: Any) -> bool:
+    return not args.shuffle_dataset if kind in ("grpo", "rloo") else bool(args.train_sampling_strategy == "sequential")
+
+
+def _order(kind: str, args: Any, *, is_local: bool) -> Column:
+    """Returns the sort key of the training rows. Null leaves them in an order that no partitioning changes."""
+    is_shuffled_once = kind == "sft" and args.shuffle_dataset
+    if not is_shuffled_once and _is_sequential(kind, args):
+        return functions.monotonically_increasing_id()
+    if is_shuffled_once or args.data_seed is not None:
+        return functions.xxhash64(functions.to_json(functions.struct("*")), functions.lit(f"{args.seed} {args.data_seed}"))
+    is_packed_in_order = kind == "sft" and args.packing and is_local
+    return functions.monotonically_increasing_id() if is_packed_in_order else functions.lit(None).cast("long")
+
+
+def _limits(kind: str, args: Any) -> dict[str, Any]:
+    if kind in ("grpo", "rloo"):
+        length, mode = getattr(args, "max_prompt_length", None), "keep_end"
+    else:
+        length, mode = None if _columns.is_prepared(args) else args.max_length, getattr(args, "truncation_mode", "none")
+    return {"task.max-tokens": length or 0, "task.truncate": mode.replace("_", "-") if length else "none"}
+
+
+def _rules(kind: str, args: Any, columns: list[str]) -> dict[str, Any]:
+    if kind == "dpo":
+        return {"max-prompt-tokens": getattr(args, "max_prompt_length", None) or 0}
+    if kind != "sft" or _columns.is_prepared(args):
+        return {}
+    strategy = args.packing_strategy.replace("_", "-")
+    packs_held_out = args.packing if args.eval_packing is None else args.eval_packing
+    return {
+        "completion-only-loss": _columns.masks_prompt(args, columns),
+        "assistant-only-loss": args.assistant_only_loss,
+        "packing": strategy if args.packing else "none",
+        "held-out-packing": strategy if packs_held_out else "none",
+    }
+
+
+def _prompt_format(args: Any, roles: dict[str, str]) -> dict[str, Any]:
+    """The format is saved with the model, so that Waggle later prompts it as it was trained."""
+    if "prompt" in roles:
+        return {"models.policy.prompts": "plain"}
+    variables = {name: json.dumps(value) for name, value in (getattr(args, "chat_template_kwargs", None) or {}).items()}
+    return {"models.policy.prompts": {"type": "chat", "variables": variables}} if variables else {}

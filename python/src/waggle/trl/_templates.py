@@ -1,0 +1,71 @@
+"""Reads the chat template that `chat_template_path` names: a Jinja file, or another model's tokenizer."""
+
+from __future__ import annotations
+
+import json
+import os
+import warnings
+from pathlib import Path
+from typing import Any
+
+from huggingface_hub import snapshot_download
+
+from waggle.trl._plan import Plan
+
+_FIELD = "chat_template_path"
+_TEMPLATE, _CONFIG, _RULES = "chat_template.jinja", "tokenizer_config.json", "tokenizer.json"
+
+
+def translate(plan: Plan) -> None:
+    """Sets the model's chat template. As in TRL, another tokenizer also brings its EOS token."""
+    source = os.fspath(plan.args.chat_template_path)
+    try:
+        if source.endswith((".jinja", ".j2")):
+            plan.settings["models.policy.chat-template"] = Path(source).read_text(encoding="utf-8")
+        else:
+            _clone(plan, _folder(source))
+    except (OSError, ValueError) as error:
+        plan.refuse(_FIELD, f"name a Jinja file, or a tokenizer's folder or Hub id ({str(error).splitlines()[0]})")
+
+
+def _clone(plan: Plan, folder: Path) -> None:
+    config = json.loads((folder / _CONFIG).read_bytes())
+    template = (folder / _TEMPLATE).read_text(encoding="utf-8") if (folder / _TEMPLATE).exists() else config.get("chat_template")
+    if isinstance(template, list):
+        template = next((named["template"] for named in template if named["name"] == "default"), None)
+    if not template:
+        raise ValueError("this one has no chat template")
+    eos = config.get("eos_token") or ""
+    eos = eos["content"] if isinstance(eos, dict) else eos
+    known = _vocabulary(plan)
+    used = [token for token in _rules(folder)["added_tokens"] if token["content"] in template or token["content"] == eos]
+    missing = {token["content"]: token["special"] for token in used if token["content"] not in known}
+    if any(missing.values()):
+        plan.refuse(
+            _FIELD,
+            f"the model lacks the tokens {', '.join(missing)}; pass the model and tokenizer that trl.clone_chat_template returns",
+        )
+    elif missing:
+        warnings.warn(f"Unlike in TRL, {', '.join(missing)} of the chat template are not added to the vocabulary", stacklevel=1)
+    plan.settings |= {"models.policy.chat-template": template, "models.policy.eos-token": eos}
+
+
+def _vocabulary(plan: Plan) -> set[str]:
+    given, model = plan.given.get("processing_class"), plan.given["model"]
+    if given is not None:
+        return set(getattr(given, "tokenizer", given).get_vocab())
+    rules = _rules(_folder(os.fspath(getattr(model, "name_or_path", model))))
+    # A Unigram vocabulary lists each token with its score.
+    tokens = {token if isinstance(token, str) else token[0] for token in rules["model"]["vocab"]}
+    return tokens | {token["content"] for token in rules["added_tokens"]}
+
+
+def _rules(folder: Path) -> Any:
+    return json.loads((folder / _RULES).read_bytes())
+
+
+def _folder(name: str) -> Path:
+    if os.path.isdir(name):
+        return Path(name)
+    repository, _, revision = name.partition("@")
+    return Path(snapshot_download(repository, revision=revision or None, allow_patterns=[_TEMPLATE, _CONFIG, _RULES]))
