@@ -114,7 +114,6 @@ def test_unknown_classes_do_not_exist():
     [
         ({"stepz": 1}, r"did you mean steps\?"),
         ({"per_device_train_batch_size": 1}, r"problems \(prompts\)"),
-        ({"num_train_epochs": 1}, "set steps"),
         ({"steps": 1, "max_steps": 2}, "Cannot set both steps and max_steps"),
         ({"reward": ["math", 3]}, "Invalid reward: 3"),
         ({"lora": {"use_dora": True}}, "Unsupported LoRA options: use_dora"),

@@ -17,9 +17,11 @@ from waggle.estimator import Method, ModelLike, keywords
 class LabelledPhase(Method):
     """Base class of the methods whose phase type is `labelled`."""
 
+    last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     separator = param("separator", "Separator between reasoning steps, for completions with one label per step.")
     objective = param("objective", "Loss function. Must accept labels or ratings.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
+    early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
 
     @keywords
@@ -31,6 +33,9 @@ class LabelledPhase(Method):
         *,
         steps: int | None = None,
         max_steps: int | None = None,
+        num_train_epochs: float | None = None,
+        passes: float | None = None,
+        dataloader_drop_last: bool | None = None,
         batch_size: int | None = None,
         learning_rate: float | None = None,
         max_completion_length: int | None = None,
@@ -38,25 +43,36 @@ class LabelledPhase(Method):
         lora: bool | int | Mapping[str, Any] | None = None,
         quantization: str | None = None,
         lr_scheduler_type: str | None = None,
-        warmup_steps: int | None = None,
+        warmup_steps: float | None = None,
         weight_decay: float | None = None,
         adam_beta1: float | None = None,
         adam_beta2: float | None = None,
         adam_epsilon: float | None = None,
         max_grad_norm: float | None = None,
+        eval_steps: float | str | None = None,
+        evaluate_every: float | str | None = None,
+        eval_strategy: str | None = None,
+        metric_for_best_model: str | None = None,
+        greater_is_better: bool | None = None,
+        load_best_model_at_end: bool | None = None,
+        early_stopping_patience: int | None = None,
+        early_stopping_threshold: float | None = None,
         max_length: int | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
-        save_steps: int | None = None,
+        save_steps: float | str | None = None,
+        save_strategy: str | None = None,
         save_total_limit: int | None = None,
         gradient_checkpointing: bool | None = None,
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        last_batch: Component | None = None,
         separator: str | None = None,
         objective: Component | None = None,
         optimizer: Component | None = None,
+        early_stopping: Component | None = None,
         task: Component | None = None,
         peft_config: object = None,
         quantization_config: object = None,
@@ -73,32 +89,47 @@ class LabelledPhase(Method):
             model: A Hub id, a folder in Hugging Face layout, a run, or a fitted Model.
             reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
             settings: Any other recipe values by path, such as {"engine.lanes": 2}.
-            steps, max_steps: Number of training steps.
+            steps, max_steps: Number of training steps; -1 trains for a number of epochs, 3 by default.
+            num_train_epochs, passes: Passes over the training rows; may be fractional.
+            dataloader_drop_last: Skip the incomplete last batch of a pass. With epochs, RL does so by default, as in
+                TRL.
             batch_size: Examples or pairs per supervised step, over all executors.
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
             quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
-            warmup_steps: Updates of linear warmup.
+            warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
             adam_beta2: AdamW's second-moment decay.
             adam_epsilon: AdamW's epsilon.
             max_grad_norm: Gradient clipping norm; 0 disables it.
+            eval_steps, evaluate_every: Steps between evaluations, or a fraction of all if below 1; 0 evaluates only at
+                the end.
+            eval_strategy: When to evaluate: steps, epoch or no.
+            metric_for_best_model: Metric for the best checkpoint and early stopping: eval_loss, EVALUATOR/METRIC or
+                train/NAME.
+            greater_is_better: Whether higher values of that metric are better; by default, unless it is a loss.
+            load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
+            early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
+            early_stopping_threshold: Margin that an improvement must exceed.
             max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
-            save_steps: Steps between checkpoints.
+            save_steps: Steps between checkpoints, or a fraction of all if below 1.
+            save_strategy: When to save besides the last and the best step: steps, epoch, or no (also called best).
             save_total_limit: Number of recent checkpoints to keep.
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow or none.
             seed: Random seed.
+            last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
             objective: Loss function. Must accept labels or ratings.
             optimizer: Optimizer and learning rate settings.
+            early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
@@ -113,9 +144,11 @@ class LabelledPhase(Method):
 class PairsPhase(Method):
     """Base class of the methods whose phase type is `pairs`."""
 
+    last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     objective = param("objective", "Loss function. Must be a pairwise loss.")
     reference = param("reference", "Reference model for the loss.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
+    early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
 
     @keywords
@@ -127,6 +160,9 @@ class PairsPhase(Method):
         *,
         steps: int | None = None,
         max_steps: int | None = None,
+        num_train_epochs: float | None = None,
+        passes: float | None = None,
+        dataloader_drop_last: bool | None = None,
         batch_size: int | None = None,
         learning_rate: float | None = None,
         max_completion_length: int | None = None,
@@ -135,27 +171,36 @@ class PairsPhase(Method):
         quantization: str | None = None,
         beta: float | None = None,
         lr_scheduler_type: str | None = None,
-        warmup_steps: int | None = None,
+        warmup_steps: float | None = None,
         weight_decay: float | None = None,
         adam_beta1: float | None = None,
         adam_beta2: float | None = None,
         adam_epsilon: float | None = None,
         max_grad_norm: float | None = None,
-        eval_steps: int | None = None,
-        evaluate_every: int | None = None,
+        eval_steps: float | str | None = None,
+        evaluate_every: float | str | None = None,
+        eval_strategy: str | None = None,
+        metric_for_best_model: str | None = None,
+        greater_is_better: bool | None = None,
+        load_best_model_at_end: bool | None = None,
+        early_stopping_patience: int | None = None,
+        early_stopping_threshold: float | None = None,
         max_length: int | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
-        save_steps: int | None = None,
+        save_steps: float | str | None = None,
+        save_strategy: str | None = None,
         save_total_limit: int | None = None,
         gradient_checkpointing: bool | None = None,
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        last_batch: Component | None = None,
         objective: Component | None = None,
         reference: Component | None = None,
         optimizer: Component | None = None,
+        early_stopping: Component | None = None,
         task: Component | None = None,
         peft_config: object = None,
         quantization_config: object = None,
@@ -172,7 +217,10 @@ class PairsPhase(Method):
             model: A Hub id, a folder in Hugging Face layout, a run, or a fitted Model.
             reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
             settings: Any other recipe values by path, such as {"engine.lanes": 2}.
-            steps, max_steps: Number of training steps.
+            steps, max_steps: Number of training steps; -1 trains for a number of epochs, 3 by default.
+            num_train_epochs, passes: Passes over the training rows; may be fractional.
+            dataloader_drop_last: Skip the incomplete last batch of a pass. With epochs, RL does so by default, as in
+                TRL.
             batch_size: Examples or pairs per supervised step, over all executors.
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
@@ -180,26 +228,37 @@ class PairsPhase(Method):
             quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             beta: KL coefficient, or the beta of a preference loss.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
-            warmup_steps: Updates of linear warmup.
+            warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
             adam_beta2: AdamW's second-moment decay.
             adam_epsilon: AdamW's epsilon.
             max_grad_norm: Gradient clipping norm; 0 disables it.
-            eval_steps, evaluate_every: Steps between evaluations; 0 evaluates only at the end.
+            eval_steps, evaluate_every: Steps between evaluations, or a fraction of all if below 1; 0 evaluates only at
+                the end.
+            eval_strategy: When to evaluate: steps, epoch or no.
+            metric_for_best_model: Metric for the best checkpoint and early stopping: eval_loss, EVALUATOR/METRIC or
+                train/NAME.
+            greater_is_better: Whether higher values of that metric are better; by default, unless it is a loss.
+            load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
+            early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
+            early_stopping_threshold: Margin that an improvement must exceed.
             max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
-            save_steps: Steps between checkpoints.
+            save_steps: Steps between checkpoints, or a fraction of all if below 1.
+            save_strategy: When to save besides the last and the best step: steps, epoch, or no (also called best).
             save_total_limit: Number of recent checkpoints to keep.
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow or none.
             seed: Random seed.
+            last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function. Must be a pairwise loss.
             reference: Reference model for the loss.
             optimizer: Optimizer and learning rate settings.
+            early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
@@ -214,6 +273,7 @@ class PairsPhase(Method):
 class RlPhase(Method):
     """Base class of the methods whose phase type is `rl`."""
 
+    last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     allocator = param("allocator", "Number of completions per prompt (group size), fixed or adaptive.")
     sampler = param("sampler", "Generation settings.")
     composer = param("composer", "Combines the reward channels into one reward.")
@@ -226,6 +286,7 @@ class RlPhase(Method):
     reference = param("reference", "Reference model for the KL penalty or a pairwise loss.")
     correction = param("correction", "Importance sampling correction for the mismatch between sampler and trainer probabilities.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
+    early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
     completions = param("completions", "Source of completions. By default the policy generates them; recorded replays the phase's query with its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.")
     rewards = param("rewards", "Reward functions that replace the recipe's in this phase; {} uses the recipe's.")
@@ -239,6 +300,9 @@ class RlPhase(Method):
         *,
         steps: int | None = None,
         max_steps: int | None = None,
+        num_train_epochs: float | None = None,
+        passes: float | None = None,
+        dataloader_drop_last: bool | None = None,
         problems: int | None = None,
         learning_rate: float | None = None,
         num_generations: int | None = None,
@@ -255,24 +319,32 @@ class RlPhase(Method):
         epsilon_high: float | None = None,
         num_iterations: int | None = None,
         lr_scheduler_type: str | None = None,
-        warmup_steps: int | None = None,
+        warmup_steps: float | None = None,
         weight_decay: float | None = None,
         adam_beta1: float | None = None,
         adam_beta2: float | None = None,
         adam_epsilon: float | None = None,
         max_grad_norm: float | None = None,
-        eval_steps: int | None = None,
-        evaluate_every: int | None = None,
+        eval_steps: float | str | None = None,
+        evaluate_every: float | str | None = None,
+        eval_strategy: str | None = None,
+        metric_for_best_model: str | None = None,
+        greater_is_better: bool | None = None,
+        load_best_model_at_end: bool | None = None,
+        early_stopping_patience: int | None = None,
+        early_stopping_threshold: float | None = None,
         max_length: int | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
-        save_steps: int | None = None,
+        save_steps: float | str | None = None,
+        save_strategy: str | None = None,
         save_total_limit: int | None = None,
         gradient_checkpointing: bool | None = None,
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        last_batch: Component | None = None,
         allocator: Component | None = None,
         sampler: Component | None = None,
         composer: Component | None = None,
@@ -285,6 +357,7 @@ class RlPhase(Method):
         reference: Component | None = None,
         correction: Component | None = None,
         optimizer: Component | None = None,
+        early_stopping: Component | None = None,
         task: Component | None = None,
         completions: str | None = None,
         rewards: Component | None = None,
@@ -307,7 +380,10 @@ class RlPhase(Method):
             model: A Hub id, a folder in Hugging Face layout, a run, or a fitted Model.
             reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
             settings: Any other recipe values by path, such as {"engine.lanes": 2}.
-            steps, max_steps: Number of training steps.
+            steps, max_steps: Number of training steps; -1 trains for a number of epochs, 3 by default.
+            num_train_epochs, passes: Passes over the training rows; may be fractional.
+            dataloader_drop_last: Skip the incomplete last batch of a pass. With epochs, RL does so by default, as in
+                TRL.
             problems: Prompts per RL step.
             learning_rate: Peak learning rate.
             num_generations: Completions per prompt.
@@ -323,23 +399,33 @@ class RlPhase(Method):
             epsilon_high: Upper clip range, if it differs.
             num_iterations: Passes over each step's completions.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
-            warmup_steps: Updates of linear warmup.
+            warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
             adam_beta2: AdamW's second-moment decay.
             adam_epsilon: AdamW's epsilon.
             max_grad_norm: Gradient clipping norm; 0 disables it.
-            eval_steps, evaluate_every: Steps between evaluations; 0 evaluates only at the end.
+            eval_steps, evaluate_every: Steps between evaluations, or a fraction of all if below 1; 0 evaluates only at
+                the end.
+            eval_strategy: When to evaluate: steps, epoch or no.
+            metric_for_best_model: Metric for the best checkpoint and early stopping: eval_loss, EVALUATOR/METRIC or
+                train/NAME.
+            greater_is_better: Whether higher values of that metric are better; by default, unless it is a loss.
+            load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
+            early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
+            early_stopping_threshold: Margin that an improvement must exceed.
             max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
-            save_steps: Steps between checkpoints.
+            save_steps: Steps between checkpoints, or a fraction of all if below 1.
+            save_strategy: When to save besides the last and the best step: steps, epoch, or no (also called best).
             save_total_limit: Number of recent checkpoints to keep.
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow or none.
             seed: Random seed.
+            last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             allocator: Number of completions per prompt (group size), fixed or adaptive.
             sampler: Generation settings.
             composer: Combines the reward channels into one reward.
@@ -353,6 +439,7 @@ class RlPhase(Method):
             reference: Reference model for the KL penalty or a pairwise loss.
             correction: Importance sampling correction for the mismatch between sampler and trainer probabilities.
             optimizer: Optimizer and learning rate settings.
+            early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             completions: Source of completions. By default the policy generates them; recorded replays the phase's query
                 with its stored tokens, log-probabilities and rewards; given only scores the dataset's completions.
@@ -374,8 +461,10 @@ class RlPhase(Method):
 class SftPhase(Method):
     """Base class of the methods whose phase type is `sft`."""
 
+    last_batch = param("last_batch", "What happens to the rows at the end of a pass that do not fill a batch.")
     objective = param("objective", "Loss function.")
     optimizer = param("optimizer", "Optimizer and learning rate settings.")
+    early_stopping = param("early_stopping", "Ends the phase when a metric stops improving.")
     task = param("task", "Training data of this phase. Evaluators use the recipe's top-level task.")
 
     @keywords
@@ -387,6 +476,9 @@ class SftPhase(Method):
         *,
         steps: int | None = None,
         max_steps: int | None = None,
+        num_train_epochs: float | None = None,
+        passes: float | None = None,
+        dataloader_drop_last: bool | None = None,
         batch_size: int | None = None,
         learning_rate: float | None = None,
         max_completion_length: int | None = None,
@@ -394,26 +486,35 @@ class SftPhase(Method):
         lora: bool | int | Mapping[str, Any] | None = None,
         quantization: str | None = None,
         lr_scheduler_type: str | None = None,
-        warmup_steps: int | None = None,
+        warmup_steps: float | None = None,
         weight_decay: float | None = None,
         adam_beta1: float | None = None,
         adam_beta2: float | None = None,
         adam_epsilon: float | None = None,
         max_grad_norm: float | None = None,
-        eval_steps: int | None = None,
-        evaluate_every: int | None = None,
+        eval_steps: float | str | None = None,
+        evaluate_every: float | str | None = None,
+        eval_strategy: str | None = None,
+        metric_for_best_model: str | None = None,
+        greater_is_better: bool | None = None,
+        load_best_model_at_end: bool | None = None,
+        early_stopping_patience: int | None = None,
+        early_stopping_threshold: float | None = None,
         max_length: int | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
-        save_steps: int | None = None,
+        save_steps: float | str | None = None,
+        save_strategy: str | None = None,
         save_total_limit: int | None = None,
         gradient_checkpointing: bool | None = None,
         rollouts: Component | None = None,
         bf16: bool | None = None,
         report_to: str | Sequence[Component] | None = None,
         seed: int | None = None,
+        last_batch: Component | None = None,
         objective: Component | None = None,
         optimizer: Component | None = None,
+        early_stopping: Component | None = None,
         task: Component | None = None,
         tools: Tools | None = None,
         environment_factory: Factory | None = None,
@@ -434,32 +535,46 @@ class SftPhase(Method):
             model: A Hub id, a folder in Hugging Face layout, a run, or a fitted Model.
             reward, reward_funcs: A TRL reward function, a built-in reward's name or keys, or a list of these.
             settings: Any other recipe values by path, such as {"engine.lanes": 2}.
-            steps, max_steps: Number of training steps.
+            steps, max_steps: Number of training steps; -1 trains for a number of epochs, 3 by default.
+            num_train_epochs, passes: Passes over the training rows; may be fractional.
+            dataloader_drop_last: Skip the incomplete last batch of a pass. With epochs, RL does so by default, as in
+                TRL.
             batch_size: Examples or pairs per supervised step, over all executors.
             learning_rate: Peak learning rate.
             max_completion_length, max_tokens: Maximum completion length in tokens, in training and evaluation.
             lora: Train a LoRA adapter, of rank 16 by default.
             quantization: Quantization of the frozen base under LoRA: nf4 (QLoRA) or none.
             lr_scheduler_type: Learning rate schedule: constant, linear or cosine.
-            warmup_steps: Updates of linear warmup.
+            warmup_steps: Updates of linear warmup, or a fraction of all if below 1.
             weight_decay: AdamW's weight decay.
             adam_beta1: AdamW's first-moment decay.
             adam_beta2: AdamW's second-moment decay.
             adam_epsilon: AdamW's epsilon.
             max_grad_norm: Gradient clipping norm; 0 disables it.
-            eval_steps, evaluate_every: Steps between evaluations; 0 evaluates only at the end.
+            eval_steps, evaluate_every: Steps between evaluations, or a fraction of all if below 1; 0 evaluates only at
+                the end.
+            eval_strategy: When to evaluate: steps, epoch or no.
+            metric_for_best_model: Metric for the best checkpoint and early stopping: eval_loss, EVALUATOR/METRIC or
+                train/NAME.
+            greater_is_better: Whether higher values of that metric are better; by default, unless it is a loss.
+            load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
+            early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
+            early_stopping_threshold: Margin that an improvement must exceed.
             max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
-            save_steps: Steps between checkpoints.
+            save_steps: Steps between checkpoints, or a fraction of all if below 1.
+            save_strategy: When to save besides the last and the best step: steps, epoch, or no (also called best).
             save_total_limit: Number of recent checkpoints to keep.
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
             report_to: Experiment trackers: tensorboard, mlflow or none.
             seed: Random seed.
+            last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function.
             optimizer: Optimizer and learning rate settings.
+            early_stopping: Ends the phase when a metric stops improving.
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             tools: Functions that the policy may call, with type hints and Google-style docstrings, as in TRL.
             environment_factory: A class or function that creates an environment as in TRL, or a dict of these.

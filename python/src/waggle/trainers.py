@@ -96,9 +96,10 @@ class ActiveRewardModel(PairsPhase):
 
     Paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=bradley-terry, reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=bradley-terry, reference=auto, task=query.
     """
 
     name = "active-reward-model"
@@ -110,11 +111,13 @@ class AdaptiveCompute(RlPhase):
 
     Paper: Adaptive Inference-Time Compute, arXiv:2410.02725
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=2, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed,
-    sampler=self-evaluation-examples, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=all,
-    epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=2, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=self-evaluation-examples, composer=weighted-sum, failed_rewards=stop,
+    advantage=none, selector=all, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
     """
 
     name = "adaptive-compute"
@@ -126,9 +129,10 @@ class AttributeRewardModel(LabelledPhase):
 
     Paper: Directional Preference Alignment, arXiv:2402.18571
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, objective=squared-error,
-    task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=squared-error, task=recipe.
     """
 
     name = "attribute-reward-model"
@@ -140,11 +144,13 @@ class Awr(RlPhase):
 
     Paper: Advantage-Weighted Regression, arXiv:1910.00177
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=exponential, selector=all, epochs=1, mini_batches=1,
-    objective=raft, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=exponential,
+    selector=all, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "awr"
@@ -156,11 +162,12 @@ class B2Diffurl(RlPhase):
 
     Paper: B²-DiffuRL, arXiv:2503.11240
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=5, beta=0, epsilon=0.1, epsilon_high=0.1,
-    num_iterations=2, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=branching, composer=weighted-sum,
-    failed_rewards=stop, advantage=per-prompt, selector=extremes, epochs=2, mini_batches=1, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=5, beta=0, epsilon=0.1, epsilon_high=0.1, num_iterations=2, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=branching, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=extremes, epochs=2,
+    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "b2-diffurl"
@@ -171,11 +178,13 @@ class BestOfN(RlPhase):
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=10, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=none, selector=best-of-group, epochs=1, mini_batches=1,
-    objective=cross-entropy, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=10, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
+    selector=best-of-group, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
     """
 
     name = "best-of-n"
@@ -187,11 +196,13 @@ class BestOfNNegative(RlPhase):
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=10, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=none, selector=best-and-worst, epochs=1, mini_batches=1,
-    objective=redi, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=10, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
+    selector=best-and-worst, epochs=1, mini_batches=1, objective=redi, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "best-of-n-negative"
@@ -203,11 +214,13 @@ class Cispo(RlPhase):
 
     Paper: MiniMax-M1, arXiv:2506.13585
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1,
-    mini_batches=4, objective=clipped-weight, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
+    selector=drop-zero-variance, epochs=1, mini_batches=4, objective=clipped-weight, reference=auto, correction=auto,
+    task=recipe, completions=drawn.
     """
 
     name = "cispo"
@@ -219,12 +232,13 @@ class D3s(RlPhase):
 
     Paper: Dynamic Dual-Level Down-Sampling, arXiv:2509.22115
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=informative-tokens,
-    selector=advantage-variance, epochs=1, mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=informative-tokens, selector=advantage-variance, epochs=1, mini_batches=4,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "d3s"
@@ -236,12 +250,13 @@ class Dapo(RlPhase):
 
     Paper: DAPO, arXiv:2503.14476
 
-    Defaults: steps=200, problems=96, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.28, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=dynamic-sampling, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=96, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.28, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=dynamic-sampling, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "dapo"
@@ -253,11 +268,12 @@ class Ddpo(RlPhase):
 
     Paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, beta=0, epsilon=1e-4, epsilon_high=1e-4,
-    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=weighted-sum,
-    failed_rewards=stop, advantage=per-prompt, selector=all, epochs=1, mini_batches=4, objective=clipped-ratio,
-    reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=sde, composer=weighted-sum, failed_rewards=stop, advantage=per-prompt, selector=all, epochs=1,
+    mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "ddpo"
@@ -269,11 +285,13 @@ class Directional(RlPhase):
 
     Paper: Directional Preference Alignment, arXiv:2402.18571
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=directional, failed_rewards=stop, advantage=none, selector=best-of-group, epochs=1, mini_batches=1,
-    objective=raft, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=directional, failed_rewards=stop, advantage=none,
+    selector=best-of-group, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "directional"
@@ -285,9 +303,10 @@ class Dpo(PairsPhase):
 
     Paper: Direct Preference Optimization, arXiv:2305.18290
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "dpo"
@@ -298,9 +317,10 @@ class DpoNorm(PairsPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-7, beta=5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7, beta=5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "dpo-norm"
@@ -312,12 +332,13 @@ class DrGrpo(RlPhase):
 
     Paper: Understanding R1-Zero-Like Training, arXiv:2503.20783
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "dr-grpo"
@@ -329,12 +350,13 @@ class EconProverHeads(RlPhase):
 
     Paper: EconProver, arXiv:2509.12603
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=econ-prover, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=query, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=econ-prover, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "econ-prover-heads"
@@ -346,9 +368,10 @@ class EconProverSwitch(PairsPhase):
 
     Paper: EconProver, arXiv:2509.12603
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "econ-prover-switch"
@@ -361,9 +384,10 @@ class Eef(SftPhase):
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 2e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=cross-entropy, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=cross-entropy, task=query.
     """
 
     name = "eef"
@@ -375,11 +399,13 @@ class EefExplore(RlPhase):
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
-    Defaults: steps=1, problems=256, learning_rate=auto, max_completion_length=512, temperature=1, top_p=1, top_k=0,
-    min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
-    allocator=expert-restarts, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none,
-    epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=expert-restarts, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "eef-explore"
@@ -391,9 +417,10 @@ class EntropySft(SftPhase):
 
     Paper: Light-IF, arXiv:2508.03178
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 2e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=entropy-sft, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=entropy-sft, task=recipe.
     """
 
     name = "entropy-sft"
@@ -405,11 +432,12 @@ class FlowGrpo(RlPhase):
 
     Paper: Flow-GRPO, arXiv:2505.05470
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, beta=0.04, epsilon=1e-4, epsilon_high=1e-4,
-    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=weighted-sum,
-    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, beta=0.04, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=sde, composer=weighted-sum, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
+    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "flow-grpo"
@@ -422,12 +450,13 @@ class GRa(RlPhase):
 
     Paper: Gated Reward Accumulation, arXiv:2508.10548
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=gated-by-priority, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=gated-by-priority,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "g-ra"
@@ -439,11 +468,12 @@ class G2rpo(RlPhase):
 
     Paper: G²RPO, arXiv:2510.01982
 
-    Defaults: steps=200, problems=4, learning_rate=auto, num_generations=96, beta=0, epsilon=1e-4, epsilon_high=1e-4,
-    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=granular, composer=weighted-sum,
-    failed_rewards=stop, advantage=granular, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
+    num_generations=96, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=granular, composer=weighted-sum, failed_rewards=stop, advantage=granular, selector=drop-zero-variance,
+    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "g2rpo"
@@ -456,12 +486,13 @@ class Grpo(RlPhase):
 
     Paper: DeepSeekMath, arXiv:2402.03300
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "grpo"
@@ -473,12 +504,13 @@ class Gspo(RlPhase):
 
     Paper: Group Sequence Policy Optimization, arXiv:2507.18071
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=3e-4, epsilon_high=4e-4, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=4, objective=clipped-sequence-ratio, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=3e-4,
+    epsilon_high=4e-4, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
+    objective=clipped-sequence-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "gspo"
@@ -490,12 +522,13 @@ class GuiG1(RlPhase):
 
     Paper: GUI-G1, arXiv:2505.15810
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=0.9,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=channel-weight, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=0.9, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=channel-weight, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "gui-g1"
@@ -507,12 +540,13 @@ class Gvm(RlPhase):
 
     Paper: Gradient Variance Minimization, arXiv:2505.02391
 
-    Defaults: steps=200, problems=32, learning_rate=auto, max_completion_length=512, temperature=1, top_p=1, top_k=0,
-    min_p=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=gradient-variance, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, epsilon=0.2, epsilon_high=0.2,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=gradient-variance, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "gvm"
@@ -524,11 +558,12 @@ class Hicogen(RlPhase):
 
     Paper: HiCoGen, arXiv:2511.19965
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, beta=0, epsilon=1e-4, epsilon_high=1e-4,
-    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=sde, composer=hierarchical,
-    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=16, beta=0, epsilon=1e-4, epsilon_high=1e-4, num_iterations=1, lr_scheduler_type=constant,
+    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=sde, composer=hierarchical, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
+    epochs=1, mini_batches=1, objective=gaussian-kl, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "hicogen"
@@ -540,11 +575,12 @@ class InstructVideo(RlPhase):
 
     Paper: InstructVideo, arXiv:2312.12490
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=1, num_iterations=1,
-    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
-    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=editing, composer=weighted-sum, failed_rewards=stop,
-    advantage=none, selector=all, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=1, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=editing, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=all, epochs=1, mini_batches=1, objective=cross-entropy,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "instruct-video"
@@ -556,9 +592,10 @@ class Ipo(PairsPhase):
 
     Paper: A General Theoretical Paradigm, arXiv:2310.12036
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=ipo,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=ipo, reference=auto, task=recipe.
     """
 
     name = "ipo"
@@ -570,9 +607,10 @@ class JudgeSft(SftPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-6, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=cross-entropy, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=cross-entropy, task=query.
     """
 
     name = "judge-sft"
@@ -581,9 +619,10 @@ class JudgeSft(SftPhase):
 class Labelled(LabelledPhase):
     """A phase of type `labelled`, with components of your choice.
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1,
-    objective=binary-cross-entropy, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=binary-cross-entropy, task=recipe.
     """
 
     name = "labelled"
@@ -595,12 +634,13 @@ class LightIf(RlPhase):
 
     Paper: Light-IF, arXiv:2508.03178
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=cosine-length, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=4, objective=adaptive-entropy-bonus, reference=auto,
-    correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=cosine-length,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
+    objective=adaptive-entropy-bonus, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "light-if"
@@ -612,11 +652,13 @@ class Luce(RlPhase):
 
     Paper: Self-Consuming Generative Models with Curated Data, arXiv:2407.09499
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=4, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=none, selector=luce, epochs=1, mini_batches=1,
-    objective=cross-entropy, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
+    selector=luce, epochs=1, mini_batches=1, objective=cross-entropy, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "luce"
@@ -628,9 +670,10 @@ class MasterRm(SftPhase):
 
     Paper: One Token to Fool LLM-as-a-Judge, arXiv:2507.08794
 
-    Defaults: steps=200, batch_size=128, learning_rate=auto 5e-6, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=cross-entropy, task=judgements.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=128, learning_rate=auto 5e-6,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=cross-entropy, task=judgements.
     """
 
     name = "master-rm"
@@ -642,9 +685,10 @@ class MetaRewardModel(LabelledPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1,
-    objective=binary-cross-entropy, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=binary-cross-entropy, task=query.
     """
 
     name = "meta-reward-model"
@@ -656,9 +700,10 @@ class MetaRm(PairsPhase):
 
     Paper: Secrets of RLHF in Large Language Models Part II: Reward Modeling, arXiv:2401.06080
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=meta-rm, reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=meta-rm, reference=auto, task=query.
     """
 
     name = "meta-rm"
@@ -670,12 +715,13 @@ class MultiTurn(RlPhase):
 
     Paper: A Practitioner's Guide to Multi-turn Agentic Reinforcement Learning, arXiv:2510.01132
 
-    Defaults: steps=200, problems=256, learning_rate=auto 1e-6, num_generations=1, max_completion_length=512,
-    temperature=0.7, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2, epsilon_high=0.2, num_iterations=1,
-    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
-    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop,
-    advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto 1e-6,
+    num_generations=1, max_completion_length=512, temperature=0.7, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "multi-turn"
@@ -687,11 +733,13 @@ class Oni(RlPhase):
 
     Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae, selector=all, epochs=1,
-    mini_batches=1, objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "oni"
@@ -703,9 +751,10 @@ class Orpo(PairsPhase):
 
     Paper: ORPO, arXiv:2403.07691
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=orpo,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=orpo, reference=auto, task=recipe.
     """
 
     name = "orpo"
@@ -714,9 +763,10 @@ class Orpo(PairsPhase):
 class Pairs(PairsPhase):
     """A phase of type `pairs`, with components of your choice.
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=recipe.
     """
 
     name = "pairs"
@@ -728,12 +778,13 @@ class PfPpo(RlPhase):
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=5, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=policy-filtration, epochs=1, mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=5, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=policy-filtration, epochs=1, mini_batches=4,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "pf-ppo"
@@ -745,12 +796,13 @@ class PfPpoCritic(RlPhase):
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=5, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae,
-    selector=policy-filtration, epochs=1, mini_batches=4, objective=actor-critic, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=5, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=policy-filtration, epochs=1, mini_batches=4, objective=actor-critic,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "pf-ppo-critic"
@@ -763,9 +815,10 @@ class Polar(PairsPhase):
 
     Paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.05197
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1.4e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=bradley-terry, reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1.4e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=bradley-terry, reference=auto, task=query.
     """
 
     name = "polar"
@@ -777,11 +830,13 @@ class Ppo(RlPhase):
 
     Paper: Proximal Policy Optimization, arXiv:1707.06347
 
-    Defaults: steps=200, problems=256, learning_rate=auto, num_generations=1, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae, selector=all, epochs=4,
-    mini_batches=1, objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "ppo"
@@ -793,11 +848,13 @@ class Raft(RlPhase):
 
     Paper: RAFT, arXiv:2304.06767
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=none, selector=best-of-group, epochs=1, mini_batches=1,
-    objective=raft, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
+    selector=best-of-group, epochs=1, mini_batches=1, objective=raft, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "raft"
@@ -809,12 +866,13 @@ class RaftPlusPlus(RlPhase):
 
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=above-threshold, epochs=1, mini_batches=4, objective=raft-plus-plus,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "raft-plus-plus"
@@ -826,11 +884,13 @@ class Rdd(RlPhase):
 
     Paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=gae, selector=all, epochs=1,
-    mini_batches=1, objective=actor-critic, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=all, epochs=1, mini_batches=1, objective=actor-critic, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rdd"
@@ -842,9 +902,10 @@ class Redi(PairsPhase):
 
     Paper: Harnessing Negative Signals, arXiv:2505.24850
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=redi,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=redi, reference=auto, task=recipe.
     """
 
     name = "redi"
@@ -856,11 +917,13 @@ class Reinforce(RlPhase):
 
     Paper: Simple Statistical Gradient-Following Algorithms, doi:10.1007/BF00992696
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
-    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain,
-    composer=weighted-sum, failed_rewards=stop, advantage=running-mean, selector=all, epochs=1, mini_batches=1,
-    objective=policy-gradient, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, num_iterations=1,
+    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=running-mean,
+    selector=all, epochs=1, mini_batches=1, objective=policy-gradient, reference=auto, correction=auto, task=recipe,
+    completions=drawn.
     """
 
     name = "reinforce"
@@ -872,12 +935,13 @@ class ReinforceAda(RlPhase):
 
     Paper: Reinforce-Ada, arXiv:2510.04996
 
-    Defaults: steps=200, problems=32, learning_rate=auto, max_completion_length=512, temperature=1, top_p=1, top_k=0,
-    min_p=0, beta=0, epsilon=0.2, epsilon_high=0.28, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=adaptive-sampling, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=max-variance, epochs=1, mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.28,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=adaptive-sampling, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=max-variance, epochs=1, mini_batches=4, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-ada"
@@ -888,11 +952,13 @@ class ReinforcePlusPlus(RlPhase):
 
     Paper: REINFORCE++, arXiv:2501.03262
 
-    Defaults: steps=200, problems=256, learning_rate=auto, num_generations=1, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=batch-mean, selector=all,
-    epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=batch-mean, selector=all, epochs=1, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-plus-plus"
@@ -904,12 +970,13 @@ class ReinforceRej(RlPhase):
 
     Paper: A Minimalist Approach to LLM Reasoning, arXiv:2504.11343
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=constant-baseline,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=constant-baseline, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "reinforce-rej"
@@ -921,12 +988,13 @@ class Rere(RlPhase):
 
     Paper: Reinforced Preference Optimization for Recommendation, arXiv:2510.12211
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=label-beams, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=16, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.001, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=label-beams, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rere"
@@ -938,11 +1006,13 @@ class Rescore(RlPhase):
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
-    Defaults: steps=1, problems=256, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none, epochs=1,
-    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=given.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=query, completions=given.
     """
 
     name = "rescore"
@@ -954,9 +1024,10 @@ class RewardModel(PairsPhase):
 
     Paper: InstructGPT, arXiv:2203.02155
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=bradley-terry, reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=bradley-terry, reference=auto, task=recipe.
     """
 
     name = "reward-model"
@@ -965,12 +1036,13 @@ class RewardModel(PairsPhase):
 class Rl(RlPhase):
     """A phase of type `rl`, with components of your choice.
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rl"
@@ -981,12 +1053,13 @@ class Rloo(RlPhase):
 
     Paper: Back to Basics, arXiv:2402.14740
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=leave-one-out,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=auto, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=leave-one-out, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rloo"
@@ -999,12 +1072,13 @@ class Rlvr(RlPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, problems=224, learning_rate=auto 3e-7, num_generations=1, max_completion_length=512,
-    temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=4,
-    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
-    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop,
-    advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=224, learning_rate=auto 3e-7,
+    num_generations=1, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=4, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=gae, selector=all, epochs=4, mini_batches=1, objective=actor-critic, reference=auto,
+    correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rlvr"
@@ -1016,11 +1090,12 @@ class Rpo(RlPhase):
 
     Paper: Subject-driven Text-to-Image Generation via Preference-based Reinforcement Learning, arXiv:2407.12164
 
-    Defaults: steps=200, problems=4, learning_rate=auto, num_generations=2, beta=1, num_iterations=1,
-    lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
-    max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=with-reference, composer=weighted-sum, failed_rewards=stop,
-    advantage=none, selector=reference-pairs, epochs=1, mini_batches=1, objective=rpo, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=4, learning_rate=auto,
+    num_generations=2, beta=1, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0,
+    adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20,
+    early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=with-reference,
+    composer=weighted-sum, failed_rewards=stop, advantage=none, selector=reference-pairs, epochs=1, mini_batches=1,
+    objective=rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rpo"
@@ -1033,12 +1108,13 @@ class Rso(RlPhase):
 
     Paper: Statistical Rejection Sampling Improves Preference Optimization, arXiv:2309.06657
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=64, max_completion_length=512,
-    temperature=0.7, top_p=1, top_k=40, min_p=0, beta=0.05, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
-    selector=rejection-sampling, epochs=1, mini_batches=1, objective=dpo, reference=auto, correction=auto, task=recipe,
-    completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=64, max_completion_length=512, temperature=0.7, top_p=1, top_k=40, min_p=0, beta=0.05,
+    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=rejection-sampling, epochs=1, mini_batches=1, objective=dpo,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "rso"
@@ -1049,11 +1125,13 @@ class Sample(RlPhase):
 
     Paper: Reinforced Self-Training, arXiv:2308.08998
 
-    Defaults: steps=1, problems=256, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none, epochs=1,
-    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "sample"
@@ -1065,11 +1143,13 @@ class Score(RlPhase):
 
     Paper: Skywork-Reward-V2, arXiv:2507.01352
 
-    Defaults: steps=1, problems=256, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=none, epochs=1,
-    mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=given.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=256, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=none, selector=none, epochs=1, mini_batches=1, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=given.
     """
 
     name = "score"
@@ -1081,9 +1161,10 @@ class SelfRewarding(PairsPhase):
 
     Paper: Self-Rewarding Language Models, arXiv:2401.10020
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-7, beta=0.1, lr_scheduler_type=cosine, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7,
+    beta=0.1, lr_scheduler_type=cosine, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "self-rewarding"
@@ -1095,11 +1176,13 @@ class Selm(RlPhase):
 
     Paper: Self-Exploring Language Models, arXiv:2405.19332
 
-    Defaults: steps=3, problems=20480, learning_rate=auto 5e-7, num_generations=3, max_completion_length=512,
-    temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, num_iterations=1, lr_scheduler_type=cosine, warmup_steps=48,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=1, allocator=fixed,
-    sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none, selector=best-and-worst, epochs=1,
-    mini_batches=160, objective=selm, reference=periodic, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=3, num_train_epochs=0, dataloader_drop_last=auto, problems=20480, learning_rate=auto 5e-7,
+    num_generations=3, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.01, num_iterations=1,
+    lr_scheduler_type=cosine, warmup_steps=48, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=1, eval_strategy=1, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=none,
+    selector=best-and-worst, epochs=1, mini_batches=160, objective=selm, reference=periodic, correction=auto,
+    task=recipe, completions=drawn.
     """
 
     name = "selm"
@@ -1110,9 +1193,10 @@ class Sft(SftPhase):
 
     Paper: InstructGPT, arXiv:2203.02155
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 2e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=cross-entropy, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 2e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=cross-entropy, task=recipe.
     """
 
     name = "sft"
@@ -1124,9 +1208,10 @@ class Simpo(PairsPhase):
 
     Paper: SimPO, arXiv:2405.14734
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=2, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    objective=simpo, reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6, beta=2,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=simpo, reference=auto, task=recipe.
     """
 
     name = "simpo"
@@ -1138,9 +1223,10 @@ class Slic(PairsPhase):
 
     Paper: SLiC-HF, arXiv:2305.10425
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=slic,
-    reference=auto, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=slic, reference=auto, task=recipe.
     """
 
     name = "slic"
@@ -1152,12 +1238,13 @@ class SparkCoevo(RlPhase):
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
-    Defaults: steps=1, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=judgements, completions=drawn.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spark-coevo"
@@ -1169,12 +1256,13 @@ class SparkPairwise(RlPhase):
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
-    Defaults: steps=1, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=judgements, completions=drawn.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spark-pairwise"
@@ -1186,12 +1274,13 @@ class SparkReflect(RlPhase):
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
-    Defaults: steps=1, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=query, completions=drawn.
+    Defaults: steps=1, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "spark-reflect"
@@ -1203,9 +1292,10 @@ class SparkStepwise(LabelledPhase):
 
     Paper: Stepwise Process-Aware Rewards for Reference-Free RL, arXiv:2512.03244
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1,
-    objective=binary-cross-entropy, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=binary-cross-entropy, task=query.
     """
 
     name = "spark-stepwise"
@@ -1217,12 +1307,13 @@ class Spct(RlPhase):
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=4, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.08, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=judgements, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.08, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=judgements, completions=drawn.
     """
 
     name = "spct"
@@ -1235,9 +1326,10 @@ class TemporalSelfRewarding(PairsPhase):
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-7, beta=0.1, lr_scheduler_type=cosine, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7,
+    beta=0.1, lr_scheduler_type=cosine, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "temporal-self-rewarding"
@@ -1249,12 +1341,13 @@ class ToolRl(RlPhase):
 
     Paper: ToolRL, arXiv:2504.13958
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=4, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto,
-    task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=4, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=4,
+    objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "tool-rl"
@@ -1266,11 +1359,12 @@ class TreeRpo(RlPhase):
 
     Paper: Dynamic-TreeRPO, arXiv:2509.23352
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=16, epsilon=5e-5, epsilon_high=1.5e-4,
-    num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
-    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, allocator=fixed, sampler=noise-tree, composer=weighted-sum,
-    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
-    objective=tree-rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=16, epsilon=5e-5, epsilon_high=1.5e-4, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0,
+    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
+    eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0, last_batch=auto, allocator=fixed,
+    sampler=noise-tree, composer=weighted-sum, failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance,
+    epochs=1, mini_batches=1, objective=tree-rpo, reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "tree-rpo"
@@ -1282,9 +1376,10 @@ class TuluDpo(PairsPhase):
 
     Paper: TÜLU 3, arXiv:2411.15124
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-7, beta=5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-7, beta=5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "tulu-dpo"
@@ -1297,12 +1392,13 @@ class UnifiedRewardThink(RlPhase):
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0.04, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=group-mean,
-    selector=drop-zero-variance, epochs=1, mini_batches=1, objective=clipped-ratio, reference=auto, correction=auto,
-    task=query, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0.04, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=group-mean, selector=drop-zero-variance, epochs=1, mini_batches=1,
+    objective=clipped-ratio, reference=auto, correction=auto, task=query, completions=drawn.
     """
 
     name = "unified-reward-think"
@@ -1316,9 +1412,10 @@ class Upo(PairsPhase):
     Paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization,
     arXiv:2409.11212
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 5e-6, beta=0.1, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, objective=dpo,
-    reference=auto, task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 5e-6,
+    beta=0.1, lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999,
+    adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, objective=dpo, reference=auto, task=query.
     """
 
     name = "upo"
@@ -1330,9 +1427,10 @@ class Vas(LabelledPhase):
 
     Paper: Value Augmented Sampling, arXiv:2405.06639
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, objective=lambda-return,
-    task=query.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=lambda-return, task=query.
     """
 
     name = "vas"
@@ -1344,9 +1442,10 @@ class Verifier(LabelledPhase):
 
     Paper: Training Verifiers, arXiv:2110.14168; Let's Verify Step by Step, arXiv:2305.20050
 
-    Defaults: steps=200, batch_size=32, learning_rate=auto 1e-5, lr_scheduler_type=linear, warmup_steps=10,
-    weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1,
-    objective=binary-cross-entropy, task=recipe.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, batch_size=32, learning_rate=auto 1e-5,
+    lr_scheduler_type=linear, warmup_steps=10, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8,
+    max_grad_norm=1, eval_steps=0, eval_strategy=0, early_stopping_patience=0, early_stopping_threshold=0,
+    last_batch=auto, objective=binary-cross-entropy, task=recipe.
     """
 
     name = "verifier"
@@ -1358,11 +1457,13 @@ class WReinforce(RlPhase):
 
     Paper: The Surprising Effectiveness of Negative Reinforcement, arXiv:2506.01347
 
-    Defaults: steps=200, problems=32, learning_rate=auto, num_generations=8, max_completion_length=512, temperature=1,
-    top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2, epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant,
-    warmup_steps=0, weight_decay=0, adam_beta1=0.9, adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20,
-    allocator=fixed, sampler=plain, composer=weighted-sum, failed_rewards=stop, advantage=sign-weighted, selector=all,
-    epochs=1, mini_batches=4, objective=clipped-ratio, reference=auto, correction=auto, task=recipe, completions=drawn.
+    Defaults: steps=200, num_train_epochs=0, dataloader_drop_last=auto, problems=32, learning_rate=auto,
+    num_generations=8, max_completion_length=512, temperature=1, top_p=1, top_k=0, min_p=0, beta=0, epsilon=0.2,
+    epsilon_high=0.2, num_iterations=1, lr_scheduler_type=constant, warmup_steps=0, weight_decay=0, adam_beta1=0.9,
+    adam_beta2=0.999, adam_epsilon=1e-8, max_grad_norm=1, eval_steps=20, eval_strategy=20, early_stopping_patience=0,
+    early_stopping_threshold=0, last_batch=auto, allocator=fixed, sampler=plain, composer=weighted-sum,
+    failed_rewards=stop, advantage=sign-weighted, selector=all, epochs=1, mini_batches=4, objective=clipped-ratio,
+    reference=auto, correction=auto, task=recipe, completions=drawn.
     """
 
     name = "w-reinforce"

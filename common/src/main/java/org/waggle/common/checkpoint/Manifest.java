@@ -32,6 +32,9 @@ public record Manifest(
     /** The version that is written, and the only one that is read. */
     public static final int VERSION = 1;
 
+    /** The key in {@code state} of {@link #resultStep}. */
+    public static final String RESULT = "result";
+
     private static final String RECOVERY = "recovery";
 
     /** Copies the list of files. */
@@ -42,12 +45,22 @@ public record Manifest(
     /** Marks a checkpoint that the recipe did not ask for, which is kept only while it is the newest. */
     public Manifest forRecovery() {
         ObjectNode marked = state.deepCopy();
-        return new Manifest(version, run, step, updates, phase, created, files, marked.put(RECOVERY, true));
+        return withState(marked.put(RECOVERY, true));
+    }
+
+    /** Returns this manifest with another state. */
+    public Manifest withState(JsonNode other) {
+        return new Manifest(version, run, step, updates, phase, created, files, other);
     }
 
     /** Returns whether {@link #forRecovery} marked it. Jackson would write a method named {@code is…} as a key. */
     public boolean onlyForRecovery() {
         return state.path(RECOVERY).asBoolean();
+    }
+
+    /** Returns the step of the checkpoint that stands for the run while this one is the latest. */
+    public int resultStep() {
+        return state.path(RESULT).asInt(step);
     }
 
     byte[] toJson() {

@@ -10,31 +10,63 @@ import org.waggle.common.failure.Check;
 /** When to save, and what to keep. The end of a phase and of the run is always saved. */
 @Doc("Checkpoint frequency and retention.")
 public record CheckpointRecipe(
-        @Default("50") @Doc("Checkpoint interval in steps. The last step of a phase is always saved.")
-        int every,
+        @Default("50")
+        @Doc(
+                "Checkpoint interval in steps, or as a fraction of the phase if below 1. The last step of a phase is always saved.")
+        Interval every,
 
         @Default("1") @Doc("Number of most recent checkpoints to keep.")
         int keepLast,
 
         @Auto(Choice.BEST)
-        @Doc("Also keeps the checkpoint with the highest EVALUATOR/METRIC, such as held-out/pass@1; empty disables"
-                + " it.")
+        @Doc(
+                "Also keeps the checkpoint with the best value of this metric among the evaluated steps. Name an evaluation metric without"
+                        + " eval/, such as loss or held-out/pass@1,"
+                        + " or a step metric after train/, such as train/reward/mean. Empty disables it.")
         String best,
+
+        @Later
+        @Default("auto")
+        @Doc("Direction in which that metric improves; auto is lower for loss and train/loss, else higher.")
+        Criterion.Better better,
+
+        @Later
+        @Default("last")
+        @Doc("The checkpoint that stands for the run in export, generate, evaluate and the fitted model.")
+        Result result,
 
         @Default("0")
         @Doc("Number of most recent steps to keep in rollouts/; 0 keeps all. Older ones are deleted at each"
                 + " checkpoint.")
         int keepRollouts)
         implements Serializable {
+    /** The checkpoint that stands for a run. */
+    public enum Result {
+        /** The latest one. */
+        LAST,
+        /** The best one. */
+        BEST
+    }
+
+    /** Saves every so many steps, and keeps the best value of a metric. */
+    public CheckpointRecipe(int every, int keepLast, String best, int keepRollouts) {
+        this(Interval.of(every), keepLast, best, Criterion.Better.AUTO, Result.LAST, keepRollouts);
+    }
+
     /** Checks every range. */
     public CheckpointRecipe {
-        Check.that(every >= 1, "every", every, "must be >= 1");
+        Check.that(!every.equals(Interval.of(0)), "every", every, "must be > 0, pass or never");
         Check.that(keepLast >= 1, "keep-last", keepLast, "must be >= 1");
         Check.that(keepRollouts >= 0, "keep-rollouts", keepRollouts, "must be >= 0");
     }
 
+    /** Returns what makes a checkpoint the best. */
+    public Criterion criterion() {
+        return new Criterion(best, better);
+    }
+
     /** The same without one that is kept for what it measured. */
     CheckpointRecipe withoutBest() {
-        return new CheckpointRecipe(every, keepLast, "", keepRollouts);
+        return new CheckpointRecipe(every, keepLast, "", better, Result.LAST, keepRollouts);
     }
 }

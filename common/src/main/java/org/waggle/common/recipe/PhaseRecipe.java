@@ -15,6 +15,9 @@ import org.waggle.common.spi.Task;
 
 /** One phase of a run: which model it trains, on what, with which components. */
 public interface PhaseRecipe extends Component {
+    /** The value of {@link #steps} until a run has derived it from {@link #passes}. */
+    int BY_PASSES = -1;
+
     /** Name of the phase in metrics and progress. */
     String name();
 
@@ -58,8 +61,23 @@ public interface PhaseRecipe extends Component {
         return signals().contains(TrainingSignal.REWARDS) && recipe.nodes().isEmpty() && called.contains(model());
     }
 
-    /** Number of steps. */
+    /** Number of steps, or {@link #BY_PASSES}. */
     int steps();
+
+    /** Returns its length in passes over its data; 0 if it has only a number of steps. */
+    default double passes() {
+        return 0;
+    }
+
+    /** Returns what it does with the remainder of a pass. */
+    default LastBatch lastBatch() {
+        return new LastBatch.Auto();
+    }
+
+    /** Returns when it ends before its last step. */
+    default EarlyStopping earlyStopping() {
+        return EarlyStopping.NONE;
+    }
 
     /** Optimizer updates of one step. */
     int updatesPerStep();
@@ -106,8 +124,8 @@ public interface PhaseRecipe extends Component {
     /** How updates are made. */
     OptimizerRecipe optimizer();
 
-    /** Steps between evaluations; the last step is always evaluated, and 0 evaluates only there. */
-    int evaluateEvery();
+    /** How often it evaluates. Unless that is never, its last step is evaluated too. */
+    Interval evaluateEvery();
 
     /**
      * Validates a training problem of a dataset while its rows are read.

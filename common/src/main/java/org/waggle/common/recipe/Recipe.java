@@ -259,8 +259,9 @@ public record Recipe(
     }
 
     private Recipe with(Map<String, Reward> otherRewards, Map<String, Evaluator> fewer) {
-        boolean isMeasured =
-                fewer.keySet().stream().anyMatch(evaluator -> checkpoints.best().startsWith(evaluator + "/"));
+        boolean isMeasured = evaluators.keySet().stream()
+                .noneMatch(evaluator ->
+                        !fewer.containsKey(evaluator) && checkpoints.best().startsWith(evaluator + "/"));
         return new Recipe(
                 name,
                 seed,
@@ -358,7 +359,12 @@ public record Recipe(
                 phases);
     }
 
-    /** Number of steps of all phases together. */
+    /** Returns false if the steps of a phase are still to be derived from its passes. */
+    public boolean hasAllSteps() {
+        return phases.stream().allMatch(phase -> phase.steps() != PhaseRecipe.BY_PASSES);
+    }
+
+    /** Number of steps of all phases together; requires {@link #hasAllSteps}. */
     public int totalSteps() {
         return phases.stream().mapToInt(PhaseRecipe::steps).sum();
     }

@@ -58,10 +58,7 @@ record RecipeContradictions(Recipe recipe) {
             }
             evaluator.search().ifPresent(sampler -> found.addAll(ofSearch("evaluators." + key, evaluator, sampler)));
         });
-        String best = recipe.checkpoints().best();
-        if (!best.isEmpty() && !recipe.measured().contains(best)) {
-            found.add("Invalid checkpoints.best: %s (must be empty or one of %s)".formatted(best, recipe.measured()));
-        }
+        found.addAll(new CriterionContradictions(recipe).found());
         return found;
     }
 

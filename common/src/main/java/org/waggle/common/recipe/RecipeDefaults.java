@@ -24,7 +24,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
     private static final String NODES = "nodes";
 
     /** Completes a whole recipe; nodes come last, as they have from the recipe what they don't say. */
-    void complete(String source, YamlNode root, Optional<YamlNode> completionLength) {
+    void complete(String source, YamlNode root, SettingOverrides settings) {
         if (!(root instanceof YamlNode.Mapping recipe)) {
             return;
         }
@@ -33,7 +33,11 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
-        new CompletionLengths(new Choices(recipe, schema, records, around), completionLength).adjust();
+        new CompletionLengths(
+                        new Choices(recipe, schema, records, around),
+                        settings.of(Setting.MAX_TOKENS).map(SetOption::value))
+                .adjust();
+        new ImpliedDefaults(recipe, settings).apply();
         if (nodes != null) {
             recipe.values().put(NODES, nodes);
         }

@@ -79,7 +79,7 @@ public final class RecipeReader {
         if (defaults == null) {
             NodeInheritance.fill(root);
         } else {
-            defaults.complete(source, root, completionLength(overrides));
+            defaults.complete(source, root, new SettingOverrides(overrides));
         }
         Recipe recipe = (Recipe) records.read(Recipe.class, root, "");
         List<String> found = contradictions(source, recipe);
@@ -115,26 +115,33 @@ public final class RecipeReader {
     /**
      * Reads a run's stored recipe in order to resume it.
      *
-     * @param overrides may change only the connection to inference servers, and the state replicas
+     * @param overrides may change only the connection to inference servers, the state replicas, and the length of
+     *     phases
      * @throws RunException of kind {@link FailureKind#INPUT} if they change anything else
      */
     public Recipe resumed(String source, String yamlText, List<String> overrides) {
         Recipe changed = read(source, yamlText, overrides);
-        List<String> replicas =
-                overrides.stream().filter(StateReplicas::isSetBy).toList();
-        Recipe resumed = read(source, yamlText, replicas).connectedLike(changed);
+        List<String> free = overrides.stream()
+                .filter(override -> StateReplicas.isSetBy(override) || setsLength(override))
+                .toList();
+        Recipe resumed = read(source, yamlText, free).connectedLike(changed);
         if (!overrides.stream().allMatch(RecipeReader::appliesOnResume)
                 || !resumed.rollouts().equals(changed.rollouts())) {
             throw RunException.input(
                     "Cannot resume with these settings: only urls, api-key, folder, concurrency, timeout-seconds and"
-                            + " probe-tolerance of rollouts may change, and engine.state-replicas");
+                            + " probe-tolerance of rollouts may change, and engine.state-replicas, steps and passes");
         }
         return resumed;
     }
 
-    /** Returns whether an override sets the state replicas or a key below {@code rollouts}. */
+    /** Returns whether an override sets a phase's length, the state replicas or a key below {@code rollouts}. */
     public static boolean appliesOnResume(String override) {
-        return override.startsWith("rollouts.") || StateReplicas.isSetBy(override);
+        return override.startsWith("rollouts.") || StateReplicas.isSetBy(override) || setsLength(override);
+    }
+
+    private static boolean setsLength(String override) {
+        return String.join(".", SetOption.parse(override).path().steps())
+                .matches("phases\\.[^.]+\\.(steps|passes)|@steps|@num-train-epochs");
     }
 
     private static Optional<YamlNode> completionLength(List<String> overrides) {

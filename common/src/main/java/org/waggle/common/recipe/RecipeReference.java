@@ -127,6 +127,7 @@ public final class RecipeReference {
             case "double", "Double" -> "number";
             case "boolean", "Boolean" -> "boolean";
             case "String" -> "string";
+            case "Interval" -> "number, `pass` or `never`";
             default -> throw new IllegalStateException("Cannot document a key of type " + raw.getName());
         };
     }

@@ -66,6 +66,17 @@ final class RecipeSchema {
             Map.entry(
                     RolloutsRecipe.class,
                     Map.of("local", RolloutsRecipe.Local.class, "vllm", RolloutsRecipe.Vllm.class)),
+            Map.entry(
+                    LastBatch.class,
+                    Map.of(
+                            "auto",
+                            LastBatch.Auto.class,
+                            "filled",
+                            LastBatch.Filled.class,
+                            "smaller",
+                            LastBatch.Smaller.class,
+                            "dropped",
+                            LastBatch.Dropped.class)),
             Map.entry(Environment.class, Map.of("none", Environment.None.class)),
             Map.entry(ExchangeRecipe.class, Map.of("none", ExchangeRecipe.None.class)),
             Map.entry(

@@ -26,13 +26,16 @@ final class ScalarReader {
 
     private ScalarReader() {}
 
-    /** The value as the wanted type: int, long, double, boolean, String or an enum. */
+    /** The value as the wanted type: int, long, double, boolean, String, Interval or an enum. */
     static Object read(Class<?> type, YamlNode node, String path) {
         if (!(node instanceof YamlNode.Scalar scalar)) {
             throw invalid(node, path, "must be " + kind(type));
         }
         if (type == String.class) {
             return text(scalar, path);
+        }
+        if (type == Interval.class) {
+            return interval(scalar, path);
         }
         if (type.isEnum()) {
             return word(type, scalar, path);
@@ -54,6 +57,9 @@ final class ScalarReader {
         if (type == String.class) {
             return "text";
         }
+        if (type == Interval.class) {
+            return Interval.FORMS;
+        }
         if (type.isEnum()) {
             return "one of " + String.join(", ", words(type));
         }
@@ -73,6 +79,19 @@ final class ScalarReader {
         return scalar.text();
     }
 
+    private static Interval interval(YamlNode.Scalar scalar, String path) {
+        for (Interval named : List.of(Interval.PASS, Interval.NEVER)) {
+            if (named.toString().equals(scalar.text())) {
+                return named;
+            }
+        }
+        double steps = (Double) number(Interval.class, scalar, path);
+        if (!Interval.isValid(steps) || LEADING_ZERO.matcher(scalar.text()).matches()) {
+            throw invalid(scalar, path, "must be " + Interval.FORMS);
+        }
+        return Interval.of(steps);
+    }
+
     private static boolean truth(YamlNode.Scalar scalar, String path) {
         Boolean truth = TRUTHS.get(scalar.text().strip().toLowerCase(Locale.ROOT));
         if (truth == null) {
@@ -86,7 +105,7 @@ final class ScalarReader {
         if (!NUMBER.matcher(text).matches()) {
             throw invalid(scalar, path, "must be " + kind(type));
         }
-        if (type != double.class && type != Double.class) {
+        if (type != double.class && type != Double.class && type != Interval.class) {
             return whole(type, text, scalar, path);
         }
         double number = Double.parseDouble(text);

@@ -13,8 +13,8 @@ public record ScheduleRecipe(
         @Default("constant") @Doc("Scheduler type after warmup.")
         Shape shape,
 
-        @Default("0") @Doc("Warmup length in optimizer updates.")
-        int warmUp,
+        @Default("0") @Doc("Warmup length in optimizer updates, or as a fraction of the phase if below 1.")
+        double warmUp,
 
         @Default("0") @Doc("Final learning rate as a fraction of the peak, in [0, 1]. Ignored by constant.")
         double finalFraction)
@@ -29,9 +29,14 @@ public record ScheduleRecipe(
         COSINE
     }
 
+    /** Returns how many of a phase's updates warm up; a fraction is rounded up, as in transformers. */
+    public int warmUpOf(long updates) {
+        return (int) (warmUp < 1 ? Math.ceil(warmUp * updates) : warmUp);
+    }
+
     /** Checks every range. */
     public ScheduleRecipe {
-        Check.that(warmUp >= 0, "warm-up", warmUp, "must be >= 0");
+        Check.that(Interval.isValid(warmUp), "warm-up", warmUp, "must be an integer >= 0, or a fraction below 1");
         Check.that(finalFraction >= 0 && finalFraction <= 1, "final-fraction", finalFraction, "must be in [0, 1]");
     }
 }

@@ -26,6 +26,40 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             "sampler.max-tokens",
             "Maximum completion length in tokens, in training and evaluation.");
 
+    static final Setting STEPS = phase(
+            "steps max-steps",
+            int.class,
+            "steps",
+            "Number of training steps; -1 trains for a number of epochs, 3 by default.");
+    static final Setting EPOCHS = phase(
+            "num-train-epochs passes", double.class, "passes", "Passes over the training rows; may be fractional.");
+    static final Setting DROP_LAST = phase(
+            "dataloader-drop-last",
+            boolean.class,
+            "last-batch",
+            "Skip the incomplete last batch of a pass.  With epochs, RL does so by default, as in TRL.");
+    static final Setting EVAL_STRATEGY =
+            phase("eval-strategy", String.class, "evaluate-every", "When to evaluate: steps, epoch or no.");
+    static final Setting SAVE_STRATEGY = run(
+            "save-strategy",
+            String.class,
+            "checkpoints.every",
+            "When to save besides the last and the best step: steps, epoch, or no (also called best).");
+    static final Setting BEST_METRIC = run(
+            "metric-for-best-model",
+            String.class,
+            "checkpoints.best",
+            "Metric for the best checkpoint and early stopping: eval_loss, EVALUATOR/METRIC or train/NAME.");
+    static final Setting GREATER = run(
+            "greater-is-better",
+            boolean.class,
+            "checkpoints.better",
+            "Whether higher values of that metric are better; by default, unless it is a loss.");
+    static final Setting LOAD_BEST = run(
+            "load-best-model-at-end",
+            boolean.class,
+            "checkpoints.result",
+            "Make the best checkpoint the run's result, instead of the last.");
     static final Setting SCHEDULE = phase(
             "lr-scheduler-type",
             String.class,
@@ -50,7 +84,9 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
 
     /** All settings, in the order in which they are applied. */
     public static final List<Setting> ALL = List.of(
-            phase("steps max-steps", int.class, "steps", "Number of training steps."),
+            STEPS,
+            EPOCHS,
+            DROP_LAST,
             phase("problems", int.class, "problems", "Prompts per RL step."),
             phase("batch-size", int.class, "batch-size", "Examples or pairs per supervised step, over all executors."),
             phase("learning-rate", double.class, "optimizer.learning-rate", "Peak learning rate."),
@@ -80,7 +116,11 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             phase("epsilon-high", double.class, "objective.clip-high", "Upper clip range, if it differs."),
             phase("num-iterations", int.class, "epochs", "Passes over each step's completions."),
             SCHEDULE,
-            phase("warmup-steps", int.class, "optimizer.warm-up", "Updates of linear warmup."),
+            phase(
+                    "warmup-steps",
+                    double.class,
+                    "optimizer.warm-up",
+                    "Updates of linear warmup, or a fraction of all if below 1."),
             phase("weight-decay", double.class, "optimizer.weight-decay", "AdamW's weight decay."),
             phase("adam-beta1", double.class, "optimizer.beta1", "AdamW's first-moment decay."),
             phase("adam-beta2", double.class, "optimizer.beta2", "AdamW's second-moment decay."),
@@ -88,9 +128,23 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             phase("max-grad-norm", double.class, "optimizer.clip-norm", "Gradient clipping norm; 0 disables it."),
             phase(
                     "eval-steps evaluate-every",
-                    int.class,
+                    Interval.class,
                     "evaluate-every",
-                    "Steps between evaluations; 0 evaluates only at the end."),
+                    "Steps between evaluations, or a fraction of all if below 1; 0 evaluates only at the end."),
+            EVAL_STRATEGY,
+            BEST_METRIC,
+            GREATER,
+            LOAD_BEST,
+            phase(
+                    "early-stopping-patience",
+                    int.class,
+                    "early-stopping.patience",
+                    "Stop after this many evaluations without improvement; 0 never stops."),
+            phase(
+                    "early-stopping-threshold",
+                    double.class,
+                    "early-stopping.threshold",
+                    "Margin that an improvement must exceed."),
             run(
                     "max-length",
                     int.class,
@@ -103,7 +157,12 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
                     Scope.MODEL,
                     List.of("eos-token"),
                     "EOS token in place of the tokenizer's, such as <|im_end|> for a base model."),
-            run("save-steps", int.class, "checkpoints.every", "Steps between checkpoints."),
+            run(
+                    "save-steps",
+                    Interval.class,
+                    "checkpoints.every",
+                    "Steps between checkpoints, or a fraction of all if below 1."),
+            SAVE_STRATEGY,
             run("save-total-limit", int.class, "checkpoints.keep-last", "Number of recent checkpoints to keep."),
             run(
                     "gradient-checkpointing",

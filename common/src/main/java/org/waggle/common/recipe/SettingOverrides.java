@@ -42,35 +42,43 @@ final class SettingOverrides {
      * @throws RunException if one would have no effect
      */
     void applyTo(YamlNode root, RecipeSchema schema) {
+        chooseEpochs(root, schema);
         for (Setting setting : Setting.ALL) {
-            of(setting).ifPresent(option -> apply(setting, option, root, schema));
+            of(setting)
+                    .ifPresent(option -> SettingValues.of(setting, option.value())
+                            .ifPresent(value -> apply(setting, value, root, schema)));
         }
     }
 
-    private static void apply(Setting setting, SetOption option, YamlNode root, RecipeSchema schema) {
+    /** Epochs replace the recipe's steps. As in transformers, -1 steps alone mean three epochs. */
+    private void chooseEpochs(YamlNode root, RecipeSchema schema) {
+        of(Setting.EPOCHS)
+                .ifPresent(epochs -> apply(Setting.STEPS, SettingValues.word("-1", epochs.value()), root, schema));
+        of(Setting.STEPS)
+                .map(SetOption::value)
+                .filter(steps -> SettingValues.is(steps, "-1"))
+                .ifPresent(steps -> inPhases(Setting.EPOCHS, root, schema).stream()
+                        .filter(path ->
+                                YamlPath.parse(path).orElseThrow().in(root).isEmpty())
+                        .forEach(path -> set(root, path, SettingValues.word("3", steps))));
+    }
+
+    private static void apply(Setting setting, YamlNode value, YamlNode root, RecipeSchema schema) {
         List<String> paths = inPhases(setting, root, schema);
         String key = setting.keys().get(0);
         if (!paths.isEmpty()) {
-            // TRL has a separate name for it; here every schedule can warm up.
-            YamlNode value = setting.equals(Setting.SCHEDULE) && is(option.value(), "constant_with_warmup")
-                    ? word("constant", option.value())
-                    : option.value();
+
             paths.forEach(path -> set(root, path, value));
         } else if (setting.scope() == Setting.Scope.RUN) {
-            set(root, key, converted(setting, option.value()));
+            set(root, key, value);
         } else if (setting.scope() == Setting.Scope.MODEL) {
             List<String> models = children(root, "models");
-            set(
-                    root,
-                    "models.%s.%s".formatted(models.size() == 1 ? models.get(0) : "policy", key),
-                    converted(setting, option.value()));
+            set(root, "models.%s.%s".formatted(models.size() == 1 ? models.get(0) : "policy", key), value);
         } else if (!setting.equals(Setting.MAX_TOKENS)
                 || children(root, "rewards").isEmpty()) {
             throw RunException.input(
                     "Cannot apply %s: %s has no %s (remove the setting; waggle methods NAME lists a method's keys)",
-                    option.value().place(),
-                    String.join(" or ", children(root, PHASES)),
-                    String.join(" or ", setting.keys()));
+                    value.place(), String.join(" or ", children(root, PHASES)), String.join(" or ", setting.keys()));
         }
     }
 
@@ -103,43 +111,5 @@ final class SettingOverrides {
 
     static boolean isFromSet(YamlNode value) {
         return value.place().startsWith("--set ");
-    }
-
-    private static YamlNode converted(Setting setting, YamlNode value) {
-        if (setting.equals(Setting.LORA)) {
-            return adapter(value);
-        }
-        if (setting.equals(Setting.TEXT_FIELD)) {
-            return ShortForms.map("text", value);
-        }
-        if (setting.equals(Setting.BF16)) {
-            return word((Boolean) ScalarReader.read(boolean.class, value, "bf16") ? "bfloat16" : "float32", value);
-        }
-        if (setting.equals(Setting.REPORT_TO)) {
-            List<YamlNode> trackers =
-                    new ArrayList<>(value instanceof YamlNode.Items list ? list.items() : List.of(value));
-            trackers.removeIf(tracker -> is(tracker, "none"));
-            return new YamlNode.Items(trackers, value.place());
-        }
-        return value;
-    }
-
-    /** Accepts true, false, a rank, or the adapter's keys. */
-    private static YamlNode adapter(YamlNode value) {
-        YamlNode.Mapping adapter = ShortForms.map("type", word(is(value, "false") ? "none" : "lora", value));
-        if (value instanceof YamlNode.Mapping keys) {
-            adapter.values().putAll(keys.values());
-        } else if (!is(value, "true") && !is(value, "false")) {
-            adapter.values().put("rank", value);
-        }
-        return adapter;
-    }
-
-    private static boolean is(YamlNode value, String text) {
-        return value instanceof YamlNode.Scalar scalar && scalar.text().equals(text);
-    }
-
-    private static YamlNode word(String text, YamlNode near) {
-        return new YamlNode.Scalar(text, false, near.place());
     }
 }

@@ -62,7 +62,7 @@ class RecipeReaderTest {
                         256,
                         new TestPlugin.CrossEntropy(),
                         new OptimizerRecipe(0.001, 0.9, 0.95, 1e-8, 0, 1, constant),
-                        0));
+                        Interval.of(0)));
     }
 
     @Test
@@ -109,7 +109,7 @@ class RecipeReaderTest {
     @Test
     void unknownKeyThatResemblesNoneListsTheKnown() {
         assertThat(sound.with("keep-last: 2", "keep-last: 2, folder: x").refusal())
-                .isEqualTo("Unknown key: folder (known: every, keep-last, best, keep-rollouts),"
+                .isEqualTo("Unknown key: folder (known: every, keep-last, best, better, result, keep-rollouts),"
                         + " recipe.yaml line 26 (checkpoints.folder)");
     }
 
@@ -253,7 +253,7 @@ class RecipeReaderTest {
                         + "  Invalid phases.grpo.model: police (must be one of [policy]), recipe.yaml line 45\n"
                         + "  Invalid phases.grpo.reference: initial (must be none: the objective doesn't use a"
                         + " reference policy), recipe.yaml line 62\n"
-                        + "  Invalid checkpoints.best: test/pass@1 (must be empty or one of [held-out/pass@1,"
+                        + "  Invalid checkpoints.best: test/pass@1 (must be empty, train/NAME or one of [held-out/pass@1,"
                         + " held-out/pass@4]), recipe.yaml line 26");
     }
 

@@ -130,8 +130,9 @@ class RecipeValueTest {
     void scalarForASectionNamesItsKeys() {
         assertThat(sound.with("{every: 10, keep-last: 2, best: held-out/pass@1, keep-rollouts: 0}", "often")
                         .refusal())
-                .isEqualTo("Invalid checkpoints: often (must be a map of every, keep-last, best, keep-rollouts),"
-                        + " recipe.yaml line 26 (checkpoints)");
+                .isEqualTo(
+                        "Invalid checkpoints: often (must be a map of every, keep-last, best, better, result, keep-rollouts),"
+                                + " recipe.yaml line 26 (checkpoints)");
     }
 
     @Test

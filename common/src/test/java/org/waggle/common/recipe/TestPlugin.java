@@ -214,7 +214,7 @@ final class TestPlugin implements Plugin {
             @Doc("Demonstrations of a step.") int batchSize,
             @Doc("Loss that is descended.") Objective objective,
             @Doc("How updates are made.") OptimizerRecipe optimizer,
-            @Doc("Steps between evaluations.") int evaluateEvery)
+            @Doc("Steps between evaluations.") Interval evaluateEvery)
             implements PhaseRecipe {
         @Override
         public int updatesPerStep() {
@@ -253,7 +253,7 @@ final class TestPlugin implements Plugin {
             CorrectionRecipe correction,
 
             @Doc("How updates are made.") OptimizerRecipe optimizer,
-            @Doc("Steps between evaluations.") int evaluateEvery)
+            @Doc("Steps between evaluations.") Interval evaluateEvery)
             implements PhaseRecipe {
         @Override
         public int updatesPerStep() {

@@ -71,7 +71,7 @@ final class EvaluateCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "RUN|DIR",
-            description = "A model folder, a Hub id, or a run folder (uses its latest checkpoint).")
+            description = "A model folder, a Hub id, or a run folder (uses its final model).")
     private @Nullable String run;
 
     @Option(
@@ -147,7 +147,7 @@ final class EvaluateCommand implements Callable<Integer> {
                 ? Evaluation.ofRun(
                         read,
                         new CheckpointStore(
-                                folders.storage(), folders.open(source).checkpoints())::folder)
+                                folders.storage(), folders.open(source).checkpoints()))
                 : read;
     }
 

@@ -27,7 +27,7 @@ final class ExportCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "RUN|DIR",
-            description = "A model or LoRA adapter (folder or Hub id), or a run folder (uses its latest checkpoint).")
+            description = "A model or LoRA adapter (folder or Hub id), or a run folder (uses its final model).")
     private String source = "";
 
     @Option(names = "--out", required = true, paramLabel = "DIR", description = "Output folder; must not exist.")

@@ -59,9 +59,8 @@ final class GenerateCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "[RUN|DIR] PROMPT",
-            description =
-                    "A model folder, a Hub id, or a run folder (uses its latest checkpoint), unless --model is set;"
-                            + " then the prompts.")
+            description = "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
+                    + " then the prompts.")
     private List<String> words = List.of();
 
     @Option(

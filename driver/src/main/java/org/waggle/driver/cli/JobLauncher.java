@@ -76,7 +76,8 @@ final class JobLauncher {
 
     void resume(RunFolder folder, List<String> overrides, Duration grace) {
         if (!overrides.isEmpty()) {
-            throw RunException.input("Invalid command: --resume uses the run's stored recipe (omit --set)");
+            throw RunException.input(
+                    "Invalid command: --resume uses the run's stored recipe (omit --set and settings)");
         }
         train(stored(folder), folder, grace, Lease::acquire);
     }

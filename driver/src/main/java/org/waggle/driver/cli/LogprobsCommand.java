@@ -43,7 +43,7 @@ final class LogprobsCommand implements Callable<Integer> {
             names = "--model",
             required = true,
             paramLabel = "RUN|DIR",
-            description = "A model folder, a Hub id, or a run folder (uses its latest checkpoint).")
+            description = "A model folder, a Hub id, or a run folder (uses its final model).")
     private String source = "";
 
     @Mixin

@@ -16,7 +16,8 @@ final class ModelOptions {
     @Option(
             names = "--checkpoint",
             paramLabel = "STEP",
-            description = "Step of the checkpoint to load (default: the latest).")
+            description =
+                    "Step of the checkpoint to load (default: the latest, or the best with checkpoints.result: best).")
     private @Nullable Integer checkpoint;
 
     @Option(names = "--node", paramLabel = "NAME", description = "Swarm node whose model to load (default: the first).")

@@ -76,10 +76,10 @@ final class RecipeOptions {
         return complete(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
     }
 
-    /** Returns a run's recipe with these options' changes to its inference servers and state replicas. */
-    Recipe resumed(Storage storage, org.apache.hadoop.fs.Path file) {
+    /** Returns a run's recipe with the changes that {@link RecipeReader#resumed} allows. */
+    Recipe resumed(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
         return new RecipeReader(components())
-                .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), overrides());
+                .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
     }
 
     /** A recipe as it lies in a run folder. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.Setting;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -30,7 +31,8 @@ record SettingOptions(CommandSpec command) {
         if (setting.type() == boolean.class) {
             return optional(option.paramLabel("BOOL"), "(?i)true|false");
         }
-        return option.paramLabel(setting.type().isPrimitive() ? "N" : "NAME").build();
+        return option.paramLabel(setting.type().isPrimitive() || setting.type() == Interval.class ? "N" : "NAME")
+                .build();
     }
 
     /** A flag that means true by itself, and doesn't take a following RECIPE for its value. */

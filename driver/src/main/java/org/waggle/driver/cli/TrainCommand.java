@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
@@ -21,6 +22,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.Screen;
 import org.waggle.driver.run.TrainingRun;
@@ -201,21 +203,29 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private void goOn(String root) {
-        if (run != null
-                || !recipes.overrides().stream().allMatch(RecipeReader::appliesOnResume)
-                || !parts.settings().isEmpty()) {
+        List<String> changes = Stream.concat(recipes.overrides().stream(), parts.settings().stream())
+                .toList();
+        if (run != null || !changes.stream().allMatch(RecipeReader::appliesOnResume)) {
             throw RunException.input(
-                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings such as --steps)");
+                    "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings other than --steps and --num-train-epochs)");
         }
         Storage storage = spark.storage();
         RunFolder opened = RunFolder.open(storage, storage.qualified(root));
         if (RecipeText.of(opened, storage).isJob()) {
-            new JobLauncher(spark).resume(opened, recipes.overrides(), grace);
+            new JobLauncher(spark).resume(opened, changes, grace);
             return;
         }
-        Recipe read = recipes.resumed(storage, opened.recipe());
+        Recipe read = recipes.resumed(storage, opened.recipe(), changes);
         try (LazySpark cluster = spark.lazily(read.name())) {
-            train(cluster, read, any -> opened, opened, Lease::acquire);
+            train(
+                    cluster,
+                    read,
+                    any -> {
+                        new LengthChange(storage, opened, RecipeOptions.components()).store(read);
+                        return opened;
+                    },
+                    opened,
+                    Lease::acquire);
         }
     }
 
@@ -246,8 +256,8 @@ final class TrainCommand implements Callable<Integer> {
             RunFolder folder,
             LeaseTaking lease) {
         String again = Shell.waggle("train", "--resume", Storage.shown(folder.root()));
-        try (StopNotice notice = new StopNotice("Checkpoints are saved every %d steps. Resume with: %s"
-                        .formatted(read.checkpoints().every(), again));
+        try (StopNotice notice = new StopNotice("Checkpoints are saved %s. Resume with: %s"
+                        .formatted(read.checkpoints().every().phrase(), again));
                 JavaSparkContext context = cluster.context()) {
             StopSignal stop = StopSignal.of(context);
             Screen screen = new Screen(System.out, Surface.detected());

@@ -38,7 +38,7 @@ final class GivenRollouts implements Rollouts {
         Step step = decisions.step();
         context.describe(step.stage("score"));
         int partitions = context.lanes().count();
-        int problems = phase.problems();
+        int problems = step.problems();
         int nodes = context.specs().size();
         int number = step.number();
         long first = step.firstProblem();

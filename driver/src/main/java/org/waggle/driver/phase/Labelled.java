@@ -10,6 +10,10 @@ import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EarlyStopping;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
@@ -37,6 +41,9 @@ public record Labelled(
         @Default("200") @Doc("Number of training steps, one optimizer update each.")
         int steps,
 
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
         @Default("32") @Doc("Batch size: completions per step.")
         int batchSize,
 
@@ -50,17 +57,17 @@ public record Labelled(
         @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
+        @Later @Default("0") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
+
         @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
     /** Checks every range. */
     public Labelled {
-        TextPhase.check(steps, batchSize, 0);
-    }
-
-    @Override
-    public int evaluateEvery() {
-        return 0;
+        TextPhase.check(steps, batchSize, passes);
     }
 
     @Override

@@ -14,6 +14,20 @@ import org.waggle.executor.policy.TokenizerCache;
 
 /** A phase as the training loop runs it: what a recipe says of it, and what it makes of the policies and the task. */
 public interface Phase extends PhaseRecipe {
+    /** Documents {@code passes}. */
+    String PASSES_DOC =
+            "Length in passes over the training rows (epochs), which may be fractional. Applies if steps is omitted or -1.";
+
+    /** Documents {@code last-batch}. */
+    String LAST_BATCH_DOC = "What happens to the rows at the end of a pass that do not fill a batch.";
+
+    /** Documents {@code evaluate-every}. */
+    String EVALUATE_DOC =
+            "Evaluation interval in steps, or as a fraction of the phase if below 1; 0 evaluates only at the end.";
+
+    /** Documents {@code early-stopping}. */
+    String STOPPING_DOC = "Ends the phase when a metric stops improving.";
+
     /**
      * What its steps train on.
      *
@@ -42,8 +56,12 @@ public interface Phase extends PhaseRecipe {
     }
 
     /** Checks the ranges of keys that all phases have. */
-    static void check(int steps, int evaluateEvery) {
-        Check.that(steps >= 1, "steps", steps, "must be >= 1");
-        Check.that(evaluateEvery >= 0, "evaluate-every", evaluateEvery, "must be >= 0");
+    static void check(int steps, double passes) {
+        Check.that(
+                steps >= 1 || (steps == BY_PASSES && passes != 0),
+                "steps",
+                steps,
+                "must be >= 1, or -1 with passes > 0");
+        Check.that(passes >= 0, "passes", passes, "must be >= 0");
     }
 }

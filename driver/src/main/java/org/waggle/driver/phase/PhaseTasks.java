@@ -19,6 +19,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.source.TableLook;
 import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.replay.RecordedSamples;
 import org.waggle.driver.replay.RecordedTask;
 import org.waggle.driver.stage.RunContext;
@@ -39,10 +40,10 @@ import org.waggle.executor.task.RowTask;
  */
 public record PhaseTasks(
         RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Consumer<String> told) {
-    /** Forgets what phases have read that begin anew. */
-    public void cut(List<PhaseRecipe> notBegun) {
+    /** Forgets what phases have read that begin anew, except for rows that their steps were planned by. */
+    public void cut(List<PhaseRecipe> notBegun, Lengths lengths) {
         notBegun.stream()
-                .filter(PhaseRecipe::hasOwnTask)
+                .filter(phase -> phase.hasOwnTask() && !lengths.rows().containsKey(phase.name()))
                 .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
     }
 

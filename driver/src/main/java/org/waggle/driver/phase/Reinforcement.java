@@ -17,8 +17,11 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
@@ -56,6 +59,9 @@ public record Reinforcement(
 
         @Default("200") @Doc("Number of training steps. Each generates one batch of rollouts and trains on it.")
         int steps,
+
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
 
         @Default("32") @Doc("Batch size: prompts per step.") int problems,
 
@@ -95,8 +101,10 @@ public record Reinforcement(
         @Default("{}") @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
-        @Default("20") @Doc("Evaluation interval in steps; 0 evaluates only at the end.")
-        int evaluateEvery,
+        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
 
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task,
@@ -122,7 +130,7 @@ public record Reinforcement(
 
     /** Checks every range. */
     public Reinforcement {
-        Phase.check(steps, evaluateEvery);
+        Phase.check(steps, passes);
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
         Check.that(epochs >= 1, "epochs", epochs, "must be >= 1");
         Check.that(miniBatches >= 1, "mini-batches", miniBatches, "must be >= 1");

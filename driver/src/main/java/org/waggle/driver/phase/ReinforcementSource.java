@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.Pick;
+import org.waggle.common.spi.Draw;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Experience;
@@ -120,7 +121,9 @@ final class ReinforcementSource implements ExperienceSource {
                 step,
                 phase,
                 context.nodeRecipes(),
-                exchange.shares(phase),
+                step.problems() < phase.problems()
+                        ? context.each(node -> new Draw.Shares(step.problems(), 0))
+                        : exchange.shares(phase),
                 context.seed(),
                 states,
                 context.engine().componentTimeoutSeconds());

@@ -13,6 +13,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.episode.RepeatedResults;
 import org.waggle.common.spi.Task;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Step;
 
 /** Numbers of a batch of rollouts, by the field's names. */
@@ -95,8 +96,12 @@ public final class StepMetrics {
         SortedMap<String, Double> metrics = new TreeMap<>();
         long size = task.size(Split.TRAIN);
         if (size < Long.MAX_VALUE) {
-            double taken = step.firstProblem() + step.phase().problemsPerStep();
-            metrics.put("data/epoch", taken / size);
+
+            metrics.put(
+                    "data/epoch",
+                    Lengths.followsPasses(step.phase())
+                            ? step.passes().after(step.inPhase())
+                            : (double) step.nextProblem() / size);
         }
         return metrics;
     }

@@ -8,7 +8,10 @@ import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Seed;
+import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EpisodeRecipe;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.Recipe;
@@ -35,6 +38,9 @@ public record Supervised(
         @Default("200") @Doc("Number of training steps, one optimizer update each.")
         int steps,
 
+        @Later @Default("0") @Doc(Phase.PASSES_DOC) double passes,
+        @Later @Default("auto") @Doc(Phase.LAST_BATCH_DOC) LastBatch lastBatch,
+
         @Default("32") @Doc("Batch size: examples per step.")
         int batchSize,
 
@@ -44,15 +50,17 @@ public record Supervised(
         @Doc("Optimizer and learning rate settings.")
         OptimizerRecipe optimizer,
 
-        @Default("20") @Doc("Evaluation interval in steps; 0 evaluates only at the end.")
-        int evaluateEvery,
+        @Default("20") @Doc(Phase.EVALUATE_DOC) Interval evaluateEvery,
+
+        @Later @Default(EarlyStopping.DEFAULT_KEYS) @Doc(Phase.STOPPING_DOC)
+        EarlyStopping earlyStopping,
 
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
     /** Checks every range. */
     public Supervised {
-        TextPhase.check(steps, batchSize, evaluateEvery);
+        TextPhase.check(steps, batchSize, passes);
     }
 
     @Override

@@ -71,8 +71,8 @@ public interface TextPhase extends Phase {
     }
 
     /** Checks the ranges of keys that these phases have. */
-    static void check(int steps, int batchSize, int evaluateEvery) {
-        Phase.check(steps, evaluateEvery);
+    static void check(int steps, int batchSize, double passes) {
+        Phase.check(steps, passes);
         Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
     }
 }

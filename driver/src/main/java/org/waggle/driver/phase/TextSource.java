@@ -84,7 +84,7 @@ final class TextSource implements ExperienceSource {
         List<LaneSlice> slices = new ArrayList<>();
         for (int node = 0; node < context.specs().size(); node++) {
             boolean trains = context.nodeRecipes().get(node).trains(step.phase());
-            int batchSize = trains ? step.phase().problemsPerStep() : 0;
+            int batchSize = trains ? step.problems() : 0;
             for (int lane = 0; lane < lanes; lane++) {
                 int from = batchSize * lane / lanes;
                 int to = batchSize * (lane + 1) / lanes;

@@ -2,21 +2,35 @@ package org.waggle.driver.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
-/** All steps of a recipe in order; a function of the recipe alone, so that a resumed run goes on where it was. */
+/**
+ * All steps of a recipe in order; a function of the recipe and its row counts, so that a resumed run goes on where it
+ * was.
+ */
 public final class Schedule {
     private final List<Step> steps = new ArrayList<>();
 
-    /** The steps of a recipe. */
+    /** The steps of a recipe, without regard to the ends of passes. */
     public Schedule(Recipe recipe) {
+        this(recipe, Lengths.NONE);
+    }
+
+    /** The steps of a run. A phase whose batches follow its passes starts a new one. */
+    public Schedule(Recipe recipe, Lengths lengths) {
         long ofRecipe = 0;
-        for (PhaseRecipe phase : recipe.phases()) {
+        for (PhaseRecipe phase : lengths.resolve(recipe).phases()) {
+            Passes passes = lengths.passes(phase);
             long problem = phase.hasOwnTask() ? 0 : ofRecipe;
+            if (passes.rows() != Passes.ENDLESS && Lengths.followsPasses(phase)) {
+                problem += Math.floorMod(-problem, passes.rows());
+            }
             for (int inPhase = 1; inPhase <= phase.steps(); inPhase++) {
-                steps.add(new Step(steps.size() + 1, phase, inPhase, problem));
-                problem += phase.problemsPerStep();
+                Step step = new Step(steps.size() + 1, phase, inPhase, problem, passes);
+                steps.add(step);
+                problem = step.nextProblem();
             }
             ofRecipe = phase.hasOwnTask() ? ofRecipe : problem;
         }

@@ -1,5 +1,7 @@
 package org.waggle.driver.plan;
 
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 
 /**
@@ -9,8 +11,44 @@ import org.waggle.common.recipe.PhaseRecipe;
  * @param phase what it belongs to
  * @param inPhase counted within the phase, from 1
  * @param firstProblem index of the first training problem that it takes; steps take consecutive problems
+ * @param passes how the phase divides its data into batches
  */
-public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem) {
+public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem, Passes passes) {
+    /** A step of a phase that does not count its passes. */
+    public Step(int number, PhaseRecipe phase, int inPhase, long firstProblem) {
+        this(number, phase, inPhase, firstProblem, Passes.of(phase, Passes.ENDLESS));
+    }
+
+    /** Returns the number of problems that it takes, which may be smaller at the end of a pass. */
+    public int problems() {
+        return passes.batchAfter(inPhase - 1);
+    }
+
+    /** Returns the index of the next step's first problem. */
+    public long nextProblem() {
+        return firstProblem + passes.offset(inPhase) - passes.offset(inPhase - 1);
+    }
+
+    /** Returns whether it completes a pass over the data; never if the phase does not count them. */
+    public boolean endsPass() {
+        return nextProblem() / passes.rows() > firstProblem / passes.rows();
+    }
+
+    /** Returns whether the recipe asks for an evaluation after it. */
+    public boolean isEvaluated() {
+        return !phase.evaluateEvery().equals(Interval.NEVER) && isDue(phase.evaluateEvery(), inPhase);
+    }
+
+    /** Returns whether a checkpoint is due after it. A number of steps counts over all phases. */
+    public boolean isSaved(Interval every) {
+        return isDue(every, every.isFraction() ? inPhase : number);
+    }
+
+    private boolean isDue(Interval interval, int count) {
+        int steps = interval.steps(phase.steps());
+        return isLastOfPhase() || (interval.equals(Interval.PASS) && endsPass()) || (steps > 0 && count % steps == 0);
+    }
+
     /** True if the phase ends with this step. */
     public boolean isLastOfPhase() {
         return inPhase == phase.steps();
@@ -18,7 +56,7 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
 
     /** Returns the following step of the same phase. This must not be its last. */
     public Step next() {
-        return new Step(number + 1, phase, inPhase + 1, firstProblem + phase.problemsPerStep());
+        return new Step(number + 1, phase, inPhase + 1, nextProblem(), passes);
     }
 
     /** Planned number, from 0, of an update of this step among the updates of the phase; what schedules go by. */

@@ -15,7 +15,7 @@ import org.waggle.executor.evaluator.Drift;
  *
  * @param name name of the run
  * @param run the run folder, as the person would type it
- * @param checkpoint the newest checkpoint's model folder
+ * @param checkpoint the folder of the run's resulting model
  * @param lines metrics of the run, in order
  * @param training names of the phases that are meant to make updates
  * @param effort what this process did

@@ -5,12 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
@@ -24,6 +26,7 @@ import org.waggle.driver.compare.ArmResult;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.model.RewardModels;
 
@@ -158,7 +161,9 @@ public final class ArmRuns implements ArmRunner {
             if (!storage.exists(shared.recipe())) {
                 branch(first, shared);
             }
-            if (TrainingRun.newest(new CheckpointStore(storage, shared.checkpoints())) < first.totalSteps()) {
+            CheckpointStore store = new CheckpointStore(storage, shared.checkpoints());
+            Recipe resolved = Lengths.of(store).resolve(first);
+            if (!resolved.hasAllSteps() || TrainingRun.newest(store) < resolved.totalSteps()) {
                 train(first, shared);
             }
             copyRun(first, shared, folder);
@@ -178,9 +183,10 @@ public final class ArmRuns implements ArmRunner {
                 .filter(status -> !own.contains(status.getPath().getName()))
                 .forEach(status -> copy(status.getPath(), to.root()));
         CheckpointStore store = new CheckpointStore(storage, from.checkpoints());
-        for (Part part : Part.of(recipe, store::folder)) {
-            copy(store.folder(part.to()), to.checkpoints());
-        }
+        Set<Integer> steps = new TreeSet<>();
+        Part.of(Lengths.of(store).resolve(recipe), store::folder).forEach(part -> steps.add(part.to()));
+        store.latest().map(Manifest::resultStep).ifPresent(steps::add);
+        steps.forEach(step -> copy(store.folder(step), to.checkpoints()));
     }
 
     /** Copies a file, or a folder with all that is in it, into a folder. */

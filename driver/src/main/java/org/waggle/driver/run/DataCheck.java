@@ -81,6 +81,7 @@ public final class DataCheck implements AutoCloseable {
                 Task task = phase.hasOwnTask()
                         ? ownTask(part, phase, model)
                         : part.node(model.name()).task();
+                RowCounts.check(part, phase, task).ifPresent(log);
                 PhaseExamples.of(part, phase, model, task, environment).ifPresent(examples -> {
                     examples.lines().forEach(log);
                     all.add(examples);

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.IntFunction;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
@@ -18,6 +18,7 @@ import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
@@ -36,11 +37,12 @@ public final class Evaluation {
      * The recipe of a run, whose rewards ask the judges that it has trained. Evaluators of a judge that isn't trained
      * yet are left out.
      *
-     * @param checkpoint folder of the run's checkpoint after a step
+     * @param store the run's checkpoints
      */
-    public static Recipe ofRun(Recipe recipe, IntFunction<Path> checkpoint) {
-        List<Part> parts = Part.of(recipe, checkpoint);
-        return parts.get(parts.size() - 1).measured(recipe);
+    public static Recipe ofRun(Recipe recipe, CheckpointStore store) {
+        Recipe resolved = Lengths.of(store).resolve(recipe);
+        List<Part> parts = Part.of(resolved, store::folder);
+        return parts.get(parts.size() - 1).measured(resolved);
     }
 
     /** As {@link #run}, of the model that a recipe begins with. */

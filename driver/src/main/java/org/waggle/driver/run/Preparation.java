@@ -7,6 +7,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
@@ -19,6 +20,7 @@ import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.stage.RunCode;
@@ -80,10 +82,11 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
                 deleteData(storage, folder);
                 return false;
             }
-            Recipe opened = TrainingRun.opened(spark, recipe, folder, told -> {});
+            Recipe opened = RunData.opened(spark, recipe, folder, told -> {});
             checkEnvironment(storage, opened);
             ReferenceCheck.prepare(opened, storage, folder);
             checkLaterMedia(storage);
+            RowCounts.of(spark, recipe, folder, Lengths.NONE);
             return true;
         } catch (RuntimeException e) {
             deleteData(storage, folder);
@@ -123,6 +126,9 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
     private void deleteData(Storage storage, RunFolder folder) {
         storage.delete(folder.data());
         storage.delete(folder.tables());
+        recipe.phases().stream()
+                .filter(PhaseRecipe::hasOwnTask)
+                .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
         recipe.allNodes().keySet().forEach(node -> storage.delete(folder.data(node)));
     }
 

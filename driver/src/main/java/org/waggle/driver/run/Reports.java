@@ -45,7 +45,7 @@ public final class Reports {
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         String checkpoint = store.latest()
                 .map(latest -> folder.checkpoints().getName() + "/"
-                        + store.folder(latest.step()).getName())
+                        + store.folder(latest.resultStep()).getName())
                 .orElse("");
         return ReportPage.html(new ReportData(
                 name,

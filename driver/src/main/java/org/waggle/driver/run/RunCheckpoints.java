@@ -15,10 +15,12 @@ import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.Ledger;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.plan.ComponentStates;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.CheckpointStage;
 import org.waggle.driver.stage.RunContext;
@@ -108,9 +110,14 @@ final class RunCheckpoints {
     }
 
     /** Makes a checkpoint visible, at once and whole, and removes those that are no longer wanted. */
-    void publish(Manifest draft, OptionalInt best) {
+    void publish(Manifest draft, OptionalInt best, Lengths lengths) {
+        ObjectNode state = draft.state().deepCopy();
+        lengths.writeTo(state);
+        if (context.recipe().checkpoints().result() == CheckpointRecipe.Result.BEST) {
+            best.ifPresent(step -> state.put(Manifest.RESULT, step));
+        }
         lease.check();
-        store.commit(draft);
+        store.commit(draft.withState(state));
         store.prune(context.recipe().checkpoints().keepLast(), best, lasting);
         int kept = context.recipe().checkpoints().keepRollouts();
         if (kept > 0 && !draft.onlyForRecovery()) {
@@ -123,7 +130,7 @@ final class RunCheckpoints {
     private ObjectNode state(Step step, Policies policies, ComponentStates states) {
         ObjectNode state = JSON.createObjectNode();
         state.put("seed", context.recipe().seed());
-        state.put("next_problem", step.firstProblem() + step.phase().problemsPerStep());
+        state.put("next_problem", step.nextProblem());
         state.put(MOMENT_UPDATES, policies.momentUpdates());
         state.put(REFERENCE, policies.reference().isPresent());
         state.put("lease_epoch", lease.epoch());

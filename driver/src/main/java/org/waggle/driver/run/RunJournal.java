@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.LedgerEntry;
@@ -29,6 +30,8 @@ import org.waggle.driver.observe.RunNumbers;
 import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Experience;
+import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.spark.StageClock;
@@ -38,10 +41,11 @@ import org.waggle.driver.track.Trackers;
 
 /** Writes a run down while it goes on: metrics, hints, progress, evaluations and checkpoints. */
 final class RunJournal implements Journal {
-    private static final String EVAL = "eval/";
+
     private static final double NANOS = 1e9;
 
     private final Recipe recipe;
+    private final Recipe run;
     private final RunEvaluation evaluation;
     private final StageClock clock;
     private final JsonLinesLog log;
@@ -59,14 +63,19 @@ final class RunJournal implements Journal {
     private List<Long> versions = new ArrayList<>();
     private long begun;
     private boolean finished;
+    private Lengths lengths;
 
     /**
      * A journal that goes on after lines of an earlier driver.
      *
+     * @param recipe the part that is being trained
+     * @param run the whole run
      * @param lines what was written before
      */
-    RunJournal(Recipe recipe, Instruments instruments, List<MetricsLine> lines) {
+    RunJournal(Recipe recipe, Recipe run, Lengths lengths, Instruments instruments, List<MetricsLine> lines) {
         this.recipe = recipe;
+        this.run = run;
+        this.lengths = lengths;
         this.evaluation = instruments.evaluation();
         this.clock = instruments.clock();
         this.log = instruments.log();
@@ -108,7 +117,7 @@ final class RunJournal implements Journal {
         if (last != null) {
             stop.finish();
             checkpoints.publish(
-                    mark.apply(checkpoints.draft(last.step(), last.policies(), last.states())), last.best());
+                    mark.apply(checkpoints.draft(last.step(), last.policies(), last.states())), last.best(), lengths);
             unsaved = null;
             stop.release();
         }
@@ -131,7 +140,7 @@ final class RunJournal implements Journal {
 
     @Override
     public void begin(Step step) {
-        if (isEvaluated(step) && new Generation(recipe).evaluatesOnServers()) {
+        if (step.isEvaluated() && new Generation(recipe).evaluatesOnServers()) {
             // If the servers fail during the evaluation, this step is unfinished and its update has replaced the last
             // state.
             save(Manifest::forRecovery);
@@ -220,23 +229,42 @@ final class RunJournal implements Journal {
             if (written) {
                 return;
             }
-            if (isEvaluated(step)) {
+            if (step.isEvaluated()) {
                 evaluate();
             }
             protection.endStep(secondsSince(begun), versions.size());
-            OptionalInt best = best(step, numbers);
+            Selection selection = new Selection(
+                    run, Stream.concat(lines.stream(), Stream.of(line())).toList());
+            selection.requireMetrics();
+            Optional<String> earlyStop = step.isLastOfPhase() ? Optional.empty() : selection.earlyStop();
+            if (earlyStop.isPresent()) {
+                endPhase();
+            }
+            OptionalInt best = selection.best();
             Optional<Manifest> checkpoint = draft(best);
             numbers.put("time/step", secondsSince(begun));
-            write(new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of()));
-            checkpoint.ifPresent(draft -> checkpoints.publish(draft, best));
+            write(line());
+            earlyStop.ifPresent(display::say);
+            checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
             unsaved = checkpoint.isPresent() ? null : new Unsaved(step, lasting(step, policies), states, best);
             written = true;
+        }
+
+        private MetricsLine line() {
+            return new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of());
+        }
+
+        /** The step's checkpoint records that it was the last of its phase, so the decision survives a kill. */
+        private void endPhase() {
+            lengths = lengths.stoppedAt(step);
+            evaluation.previews().after(new Schedule(run, lengths).at(step.number()), policies);
+            finish();
         }
 
         /** The checkpoint of this step if one is due; it becomes visible after the step's line is written. */
         private Optional<Manifest> draft(OptionalInt best) {
             boolean isBest = best.isPresent() && best.getAsInt() == step.number();
-            boolean isDue = step.number() % recipe.checkpoints().every() == 0 || step.isLastOfPhase();
+            boolean isDue = step.isSaved(recipe.checkpoints().every());
             boolean isRegular = mustSave || isDue || isBest || stop.isRequested();
             if (!isRegular && !protection.needsCheckpoint()) {
                 return Optional.empty();
@@ -319,11 +347,6 @@ final class RunJournal implements Journal {
                         .forEach(checkpoints.ledger()::add));
     }
 
-    private static boolean isEvaluated(Step step) {
-        int every = step.phase().evaluateEvery();
-        return step.isLastOfPhase() || (every > 0 && step.inPhase() % every == 0);
-    }
-
     private void write(MetricsLine line) {
         List<String> begun = new ArrayList<>(hints.next(line));
         begun.addAll(trackers.told());
@@ -334,21 +357,6 @@ final class RunJournal implements Journal {
         RunNumbers.ofThisProcess().show(complete);
         display.show(complete);
         begun.forEach(hint -> display.say("hint: " + hint));
-    }
-
-    /** The step with the highest value of the metric that the recipe names, this one included; the first of equals. */
-    private OptionalInt best(Step step, Map<String, Double> numbers) {
-        String metric = EVAL + recipe.checkpoints().best();
-        OptionalInt best = OptionalInt.empty();
-        double highest = Double.NEGATIVE_INFINITY;
-        for (MetricsLine line : lines) {
-            double value = line.number(metric).orElse(Double.NaN);
-            if (value > highest) {
-                best = OptionalInt.of(line.step());
-                highest = value;
-            }
-        }
-        return numbers.getOrDefault(metric, highest) > highest ? OptionalInt.of(step.number()) : best;
     }
 
     private static double secondsSince(long start) {

@@ -56,7 +56,9 @@ public final class RunPlan {
         }
         lines.addAll(memory.placement());
         recipe.phases().forEach(phase -> lines.add(phase(phase)));
-        lines.add("total         %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
+        if (recipe.hasAllSteps()) {
+            lines.add("total         %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
+        }
         return "# " + String.join("\n# ", lines) + "\n";
     }
 
@@ -125,10 +127,12 @@ public final class RunPlan {
     }
 
     private static String phase(PhaseRecipe phase) {
-        return "phase         %s: %,d steps of %,d problems%s and %d updates"
+        return "phase         %s: %s of %,d problems%s and %d updates"
                 .formatted(
                         phase.name(),
-                        phase.steps(),
+                        phase.steps() == PhaseRecipe.BY_PASSES
+                                ? phase.passes() + " passes in steps"
+                                : "%,d steps".formatted(phase.steps()),
                         phase.problemsPerStep(),
                         completions(phase),
                         phase.updatesPerStep());

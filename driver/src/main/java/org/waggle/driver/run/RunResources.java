@@ -12,8 +12,7 @@ import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.files.SharedPaths;
-import org.waggle.driver.plan.Schedule;
-import org.waggle.driver.plan.Step;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.executor.vllm.Publications;
 
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
@@ -23,15 +22,11 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
      *
      * @throws org.waggle.common.failure.RunException if one of them cannot read something that those steps need
      */
-    Recipe prepare(Recipe stored, int finished) {
+    Recipe prepare(Recipe stored, Lengths lengths, int finished) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         Recipe recipe = new StoredPaths(storage, folder).resolve(stored);
         requireFolders(recipe);
-        List<PhaseRecipe> remaining = new Schedule(recipe)
-                .after(Math.min(finished, recipe.totalSteps())).stream()
-                        .map(Step::phase)
-                        .distinct()
-                        .toList();
+        List<PhaseRecipe> remaining = remaining(recipe.phases(), lengths, finished);
         return new ClusterResources(spark, new StoredCode(storage, folder).read(recipe)).prepare(recipe, declared -> {
             if (declared.owner() instanceof ModelRecipe) {
                 // A resumed run reads its trained weights from a checkpoint.
@@ -41,6 +36,18 @@ record RunResources(JavaSparkContext spark, RunFolder folder) {
             // back.
             return declared.kind() != Resource.Kind.FILE || declared.isLocalFile() || isUsedBy(remaining, declared);
         });
+    }
+
+    private static List<PhaseRecipe> remaining(List<PhaseRecipe> phases, Lengths lengths, int finished) {
+        long end = 0;
+        for (int i = 0; i < phases.size(); i++) {
+            long steps = lengths.steps(phases.get(i));
+            end += steps;
+            if (steps == PhaseRecipe.BY_PASSES || end > finished) {
+                return phases.subList(i, phases.size());
+            }
+        }
+        return List.of();
     }
 
     private static boolean isUsedBy(List<PhaseRecipe> phases, Declared declared) {

@@ -6,7 +6,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -20,14 +19,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
-import org.waggle.common.spi.Task;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.incremental.Arrivals;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
-import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
@@ -39,6 +34,7 @@ import org.waggle.driver.phase.FirstProblems;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.plan.ComponentStates;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ClosingSummary.Effort;
@@ -53,7 +49,6 @@ import org.waggle.driver.state.StateHolding;
 import org.waggle.driver.track.Trackers;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.vllm.NoServerException;
@@ -72,7 +67,8 @@ public final class TrainingRun {
     private boolean finishedEarly;
     private int begunAfter = -1;
     private RunPlacement placement;
-    private Recipe recipe; // Its paths and its offloading are resolved when the run starts.
+    private Lengths lengths = Lengths.NONE;
+    private Recipe recipe; // Its paths, offloading and steps are resolved when the run starts.
 
     /**
      * A run.
@@ -141,23 +137,6 @@ public final class TrainingRun {
         return new Preparation(spark, recipe, recipeYaml).of(root, arrivals, minProblems);
     }
 
-    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> told) {
-        Storage storage = new Storage(spark.hadoopConfiguration());
-        List<Model> models = Models.ofRun(recipe, storage, folder);
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told).bind(recipe);
-        Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), told);
-        for (Model model : models) {
-            ModelSpec node = model.spec();
-            Task own = opened.node(node.name()).task();
-            if (DerivedTask.source(own) instanceof RowTask) {
-                opened = opened.with(
-                        node.name(),
-                        Datasets.opened(spark, own, node, Needs.of(recipe), folder.data(node.name()), told));
-            }
-        }
-        return opened;
-    }
-
     /**
      * A run at its end.
      *
@@ -193,9 +172,9 @@ public final class TrainingRun {
         Trackers trackers = new Trackers(recipe, folder, storage);
         RunEnd end = RunEnd.FAILED;
         try {
-            recipe = new RunResources(spark, folder).prepare(recipe, newest(store));
+            recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
             placement = RunPlacement.of(spark, recipe, screen);
-            recipe = placement.recipe();
+
             Finished finished = recovery.run(() -> attempt(lease, store, start, trackers));
             end = RunEnd.FINISHED;
             return finished;
@@ -239,7 +218,29 @@ public final class TrainingRun {
                         goingOn());
     }
 
+    /** A phase that stops early renumbers the steps after it, so the rest of the run is planned again. */
     private Finished attempt(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
+        while (true) {
+            plan(store);
+            Finished finished = attemptParts(lease, store, start, trackers);
+            Lengths after = Lengths.of(store);
+            if (after.stopped().equals(lengths.stopped())
+                    || newest(store) == after.resolve(recipe).totalSteps()) {
+                return finished;
+            }
+        }
+    }
+
+    private void plan(CheckpointStore store) {
+        Recipe given = placement.recipe();
+        lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store));
+        recipe = lengths.resolve(given);
+        if (begunAfter < 0) {
+            given.phases().forEach(phase -> RowCounts.line(phase, lengths).ifPresent(screen::say));
+        }
+    }
+
+    private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         // Earlier releases ended fewer parts, and kept no checkpoint for the others.
         List<Part> parts =
                 Part.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
@@ -266,15 +267,16 @@ public final class TrainingRun {
             int finished = manifest == null ? 0 : manifest.step();
             requireSteps(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
-            opening().say(session, finished, finished == part.from() && finished > begunAfter);
+            opening().say(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             StateProtection protection = new StateProtection(session.context(), losses);
             List<MetricsLine> lines =
                     train(session, checkpoints, protection, beginning(part, manifest, session, checkpoints), trackers);
             Reports.write(storage, folder, lines);
             int last = newest(store);
             Effort effort = new Effort(last - begunAfter, Duration.between(start, Instant.now()));
-            trackers.model(last, checkpoints.models(last));
-            Path model = checkpoints.models(last).get(0);
+            int result = store.at(last).resultStep();
+            trackers.model(result, checkpoints.models(result));
+            Path model = checkpoints.models(result).get(0);
             return new Finished(new Closing(recipe, folder).summary(session, model, lines, effort), lines);
         }
     }
@@ -297,7 +299,7 @@ public final class TrainingRun {
         StateHolding holding = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
-        Recipe opened = opened(spark, own, folder, screen::say);
+        Recipe opened = RunData.opened(spark, own, folder, screen::say);
         ReferenceCheck.warnings(opened, storage, folder).forEach(opening()::hint);
         return Session.open(spark, opened, models, stop, holding, new RunCode(spark, recipe, code.read(recipe)))
                 .withServers(folder);
@@ -326,20 +328,18 @@ public final class TrainingRun {
             Beginning beginning,
             Trackers trackers) {
         int finished = beginning.finished();
-        Schedule schedule = new Schedule(recipe);
+        Schedule schedule = new Schedule(recipe, lengths);
         SampleStore store = new SampleStore(session.context(), folder.rollouts(), session.storage());
         store.cutAfter(finished);
         try (JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished);
                 ResidentMemory memory = ResidentMemory.watched();
-                ProgressDisplay display = ProgressDisplay.on(
-                        screen.surface(),
-                        screen.out(),
-                        new Progress(finished, schedule.size()),
-                        InstantSource.system())) {
+                ProgressDisplay display = display(new Progress(finished, schedule.size()))) {
             List<MetricsLine> before = Reports.lines(storage, folder);
-            trackers.begin(finished, before);
+            trackers.begin(schedule, finished, before);
             RunJournal journal = new RunJournal(
                     session.context().recipe(),
+                    recipe,
+                    lengths,
                     new RunJournal.Instruments(
                             RunEvaluation.of(recipe, beginning.part(), session, folder),
                             session.clock(),
@@ -356,13 +356,17 @@ public final class TrainingRun {
                     Exchange.of(session.context(), new Exchange.Run(folder, finished, journal::lines, display::say))) {
                 PhaseTasks tasks =
                         new PhaseTasks(session.context(), folder, storage, beginning.part()::judged, display::say);
-                tasks.cut(schedule.phasesAfter(finished));
+                tasks.cut(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, beginning.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
                 run(loop, beginning, schedule, journal);
             }
             return journal.lines();
         }
+    }
+
+    private ProgressDisplay display(Progress progress) {
+        return ProgressDisplay.on(screen.surface(), screen.out(), progress, InstantSource.system());
     }
 
     /** What ends the loop because that is wished leaves a whole state behind. */

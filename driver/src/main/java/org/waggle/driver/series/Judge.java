@@ -36,7 +36,7 @@ record Judge(JavaSparkContext spark, Recipe series, Recipe recipe, History histo
                 .latestIntact(warning -> {})
                 .orElseThrow(() -> new RunException(
                         FailureKind.INTERNAL, "Cannot evaluate %s: it has no checkpoint".formatted(run.root())))
-                .step();
+                .resultStep();
         double score = measured(run, step).orElseGet(() -> score(model(run, step), run, step));
         double baseline = baseline(run, step);
         String metric = RecipeTexts.settings(recipe).metric();

@@ -17,6 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.Screen;
 import org.waggle.driver.run.TrainingRun;
@@ -95,7 +96,13 @@ public final class Series {
         Recipe own = texts.reader().apply(run.recipe()).connectedLike(recipe);
         try (Lease lease = leases.apply(storage, run.lease())) {
             train(run, own, lease);
-            Outcome outcome = new Judge(spark, recipe, own, history).of(number);
+            Outcome outcome = new Judge(
+                            spark,
+                            recipe,
+                            Lengths.of(new CheckpointStore(storage, run.checkpoints()))
+                                    .resolve(own),
+                            history)
+                    .of(number);
             lease.check();
             outcome.write(storage, folder.outcome(number));
         }

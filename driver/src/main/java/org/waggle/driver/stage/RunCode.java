@@ -50,6 +50,9 @@ public final class RunCode implements AutoCloseable {
     /** Returns a recipe's rewards for the evaluation after a number of steps of the run. */
     SortedMap<String, Reward> evaluation(Recipe recipe, int finished) {
         return bind(recipe.rewards(), () -> {
+            if (schedule.size() == 0) {
+                return TrainerState.NONE;
+            }
             Step last = schedule.at(Math.max(1, Math.min(finished, schedule.size())));
             return TrainerState.after(finished < 1 ? 0 : last.inPhase(), last.phase(), recipe.task());
         });

@@ -11,6 +11,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.MethodKeywords;
@@ -26,6 +27,7 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.RunSurroundings;
 import org.waggle.driver.run.Screen;
@@ -56,7 +58,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());
     }
 
-    /** Returns a model's path for a recipe; for a run, that of its latest checkpoint. */
+    /** Returns a model's path for a recipe; for a run, that of its final model. */
     public static String model(SparkSession spark, String source) {
         return new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration())).forRecipe(source);
     }
@@ -145,7 +147,10 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return resume(spark, run, List.of(), out, stop);
     }
 
-    /** Resumes a run with other inference servers, given as overrides such as {@code rollouts.urls=[URL]}. */
+    /**
+     * Resumes a run with another length or other inference servers, given as overrides such as
+     * {@code rollouts.urls=[URL]}.
+     */
     public static String resume(
             SparkSession spark, String run, List<String> overrides, PrintStream out, StopSignal stop) {
         return resume(spark, run, overrides, out, stop, StepListener.NONE);
@@ -165,10 +170,13 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         RunFolder folder = RunFolder.open(storage, storage.qualified(run));
         Recipe stored = new RecipeReader(components())
                 .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);
-        return new TrainingRun(context, stored, folder, new Screen(out, Surface.LOG), stop)
-                .steeredBy(listener)
-                .run()
-                .summary();
+        try (Lease lease = Lease.acquire(storage, folder.lease())) {
+            new LengthChange(storage, folder, components()).store(stored);
+            return new TrainingRun(context, stored, folder, new Screen(out, Surface.LOG), stop)
+                    .steeredBy(listener)
+                    .run(lease)
+                    .summary();
+        }
     }
 
     /** Describes the methods on the class path, those of plugins included. */

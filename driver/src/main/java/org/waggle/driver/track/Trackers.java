@@ -51,17 +51,17 @@ public final class Trackers {
 
     private final Storage storage;
     private final Queue<String> told = new ConcurrentLinkedQueue<>();
-    private final Set<Integer> sampled;
+
     private final List<Delivery> deliveries;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final Runnable hook = this::endNow;
+    private Set<Integer> sampled = Set.of();
     private long modelBytes;
 
     /** The trackers that a recipe names, for the run in a folder. */
     public Trackers(Recipe recipe, RunFolder folder, Storage storage) {
         this.storage = storage;
-        this.sampled = new Schedule(recipe)
-                .after(0).stream().filter(Trackers::isSampled).map(Step::number).collect(Collectors.toSet());
+
         if (recipe.trackers().isEmpty()) {
             deliveries = List.of();
             return;
@@ -93,7 +93,11 @@ public final class Trackers {
      * @param finished the last step that isn't made again, 0 for none
      * @param lines the steps up to that: a tracker may have missed some
      */
-    public void begin(int finished, List<MetricsLine> lines) {
+    public void begin(Schedule schedule, int finished, List<MetricsLine> lines) {
+        sampled = schedule.after(0).stream()
+                .filter(Trackers::isSampled)
+                .map(Step::number)
+                .collect(Collectors.toSet());
         if (deliveries.isEmpty()) {
             return;
         }

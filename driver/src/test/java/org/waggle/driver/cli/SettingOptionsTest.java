@@ -40,8 +40,8 @@ class SettingOptionsTest {
 
     @Test
     void aResumedRunTakesNoSettings() {
-        TrainCommand train = CommandLine.populateCommand(new TrainCommand(), "--resume", "runs/a", "--steps", "3");
+        TrainCommand train = CommandLine.populateCommand(new TrainCommand(), "--resume", "runs/a", "--batch-size", "3");
 
-        assertThatThrownBy(train::call).hasMessageContaining("settings such as --steps");
+        assertThatThrownBy(train::call).hasMessageContaining("settings other than --steps");
     }
 }

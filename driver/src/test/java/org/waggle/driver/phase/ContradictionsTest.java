@@ -11,11 +11,14 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.CheckpointRecipe;
 import org.waggle.common.recipe.CorrectionRecipe;
 import org.waggle.common.recipe.DecodingPrecision;
+import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.ExchangeRecipe;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.GradientTransport;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.OptimizerRecipe;
@@ -64,6 +67,8 @@ class ContradictionsTest {
                 "rl",
                 "policy",
                 1,
+                0,
+                new LastBatch.Auto(),
                 1,
                 new Fixed(groupSize),
                 new PlainSampler(SAMPLING),
@@ -77,7 +82,8 @@ class ContradictionsTest {
                 new ReferenceRecipe.None(),
                 new CorrectionRecipe.None(),
                 OPTIMIZER,
-                0,
+                Interval.of(0),
+                EarlyStopping.NONE,
                 new RecipeTask(),
                 Reinforcement.Completions.DRAWN,
                 Map.of());
@@ -173,14 +179,37 @@ class ContradictionsTest {
                         "Invalid phases.pairs.reference: none (must not be none: the objective needs a reference"
                                 + " policy)");
         assertThat(problems(
-                        new Supervised("sft", "policy", 1, 1, new Slic(1), OPTIMIZER, 0, new RecipeTask()),
+                        new Supervised(
+                                "sft",
+                                "policy",
+                                1,
+                                0,
+                                new LastBatch.Auto(),
+                                1,
+                                new Slic(1),
+                                OPTIMIZER,
+                                Interval.of(0),
+                                EarlyStopping.NONE,
+                                new RecipeTask()),
                         sums,
                         "exact"))
                 .containsExactly("Invalid phases.sft.objective: it is pairwise (must train on single completions)");
     }
 
     private static PhaseRecipe pairs(Objective objective, ReferenceRecipe reference) {
-        return new Pairs("pairs", "policy", 1, 1, objective, reference, OPTIMIZER, 0, new RecipeTask());
+        return new Pairs(
+                "pairs",
+                "policy",
+                1,
+                0,
+                new LastBatch.Auto(),
+                1,
+                objective,
+                reference,
+                OPTIMIZER,
+                Interval.of(0),
+                EarlyStopping.NONE,
+                new RecipeTask());
     }
 
     @Test
@@ -210,6 +239,8 @@ class ContradictionsTest {
                 "rl",
                 "policy",
                 1,
+                0,
+                new LastBatch.Auto(),
                 1,
                 new Fixed(2),
                 new PlainSampler(SAMPLING),
@@ -223,7 +254,8 @@ class ContradictionsTest {
                 new None(),
                 epochs == 1 ? new CorrectionRecipe.None() : new CorrectionRecipe.Truncated(2),
                 OPTIMIZER,
-                0,
+                Interval.of(0),
+                EarlyStopping.NONE,
                 new RecipeTask(),
                 Reinforcement.Completions.DRAWN,
                 Map.of());

@@ -16,7 +16,10 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.EarlyStopping;
 import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.LastBatch;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.RecipeTask;
@@ -79,6 +82,8 @@ class NodeDecisionsTest {
                 "rl",
                 "policy",
                 4,
+                0,
+                new LastBatch.Auto(),
                 2,
                 untilSolved,
                 new PlainSampler(new SamplingSettings(1, 0, 1, 0, 8)),
@@ -93,7 +98,8 @@ class NodeDecisionsTest {
                 new CorrectionRecipe.None(),
                 new OptimizerRecipe(
                         1e-3, 0.9, 0.95, 1e-8, 0, 1, new ScheduleRecipe(ScheduleRecipe.Shape.CONSTANT, 0, 0)),
-                0,
+                Interval.of(0),
+                EarlyStopping.NONE,
                 new RecipeTask(),
                 Reinforcement.Completions.DRAWN,
                 Map.of());

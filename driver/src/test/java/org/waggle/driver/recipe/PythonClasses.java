@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.Interval;
 import org.waggle.common.recipe.MethodKeywords;
 import org.waggle.common.recipe.MethodKeywords.Keyword;
 import org.waggle.common.recipe.Setting;
@@ -83,6 +84,8 @@ final class PythonClasses {
             "bool",
             String.class,
             "str",
+            Interval.class,
+            "float | str",
             List.class,
             "str | Sequence[Component]",
             AdapterRecipe.class,
@@ -104,6 +107,7 @@ final class PythonClasses {
     private static String settings() {
         return HEADER
                 + """
+                # ruff: noqa: E501
                 '''The common settings as Spark ML Params.'''
 
                 from waggle._params import alias, param

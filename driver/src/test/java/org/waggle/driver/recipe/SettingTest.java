@@ -57,6 +57,21 @@ class SettingTest {
             sft, adam-beta2, 0.5, phases.sft.optimizer.beta2=0.5
             sft, adam-epsilon, 0.5, phases.sft.optimizer.epsilon=0.5
             sft, max-grad-norm, 0.5, phases.sft.optimizer.clip-norm=0.5
+            sft, warmup-steps, 0.1, phases.sft.optimizer.schedule.warm-up=0.1
+            sft, lr-scheduler-type, constant, 'phases.sft.optimizer.schedule={shape: constant, warm-up: 0}'
+            '{type: sft, optimizer: {schedule: {warm-up: 4}}}', lr-scheduler-type, constant, phases.sft.optimizer.schedule.shape=constant
+            sft, num-train-epochs, 1.5, phases.sft.passes=1.5
+            selm, num-train-epochs, 2, phases.selm.passes=2
+            '{type: sft, steps: 7}', num-train-epochs, 2, 'phases=[{type: sft, passes: 2}]'
+            sft, max-steps, -1, phases.sft.passes=3
+            sft, dataloader-drop-last, true, phases.sft.last-batch=dropped
+            sft, eval-strategy, epoch, phases.sft.evaluate-every=pass
+            sft, save-strategy, no, checkpoints.every=never
+            sft, save-steps, 0.25, checkpoints.every=0.25
+            sft, metric-for-best-model, eval_held-out/pass@1, checkpoints.best=held-out/pass@1
+            sft, greater-is-better, false, checkpoints.better=lower
+            sft, load-best-model-at-end, true, checkpoints.result=best
+            sft, early-stopping-patience, 2, phases.sft.early-stopping.patience=2
             sft, eval-steps, 3, phases.sft.evaluate-every=3
             sft, max-tokens, 9, evaluators.held-out.max-tokens=9
             sft, max-length, 99, task.max-tokens=99
@@ -75,6 +90,25 @@ class SettingTest {
         assertThat(keys(method, flag(name, value)))
                 .isEqualTo(keys(method, override))
                 .isNotEqualTo(keys(method));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {type: sft, passes: -1} | Invalid passes: -1
+            {type: sft, steps: -1} | or -1 with passes > 0
+            {type: sft, evaluate-every: 1.5} | a fraction of the phase below 1, pass or never
+            {type: sft, evaluate-every: epoch} | a fraction of the phase below 1, pass or never
+            {type: sft, early-stopping: {patience: 1, metric: los}} | Invalid phases.sft.early-stopping.metric: los
+            {type: sft, early-stopping: {patience: 1}, evaluate-every: never} | phase sft never evaluates
+            """)
+    void anInvalidLengthOrStoppingRuleIsRefused(String phase, String message) {
+        assertThatThrownBy(() -> keys(phase)).hasMessageContaining(message);
+    }
+
+    @Test
+    void stepsWinOverEpochs() {
+        assertThat(keys("sft", flag("steps", "7"), flag("num-train-epochs", "2")))
+                .containsEntry("phases.sft.steps", "7");
     }
 
     @Test

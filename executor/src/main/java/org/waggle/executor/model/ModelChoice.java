@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ModelChoice(
         @Nullable Integer checkpoint, @Nullable String node) {
-    /** The first node's, of the newest checkpoint. */
+    /** The first node's, of the newest checkpoint, or of the best if that is the run's result. */
     public static final ModelChoice NEWEST = new ModelChoice(null, null);
 
     /** Whether something was chosen: only a run has a choice. */

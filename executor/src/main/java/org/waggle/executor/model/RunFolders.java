@@ -102,7 +102,7 @@ public record RunFolders(Storage storage) {
                 storage, modelFolder(new CheckpointStore(storage, open(source).checkpoints()), choice));
     }
 
-    /** A model as a recipe names it: for a run, the folder of its newest checkpoint's; all else as it is said. */
+    /** A model as a recipe names it: for a run, the folder of its result; all else as it is said. */
     public String forRecipe(String source) {
         return isModel(storage.qualified(source)) || !isRun(source)
                 ? source
@@ -126,6 +126,7 @@ public record RunFolders(Storage storage) {
     private static Path modelFolder(CheckpointStore store, ModelChoice choice) {
         Manifest manifest = choice.checkpoint() == null
                 ? store.latest()
+                        .map(latest -> store.at(latest.resultStep()))
                         .orElseThrow(() -> RunException.input("Cannot read %s: it has no checkpoint yet", store.root()))
                 : store.at(choice.checkpoint());
         Path checkpoint = store.folder(manifest.step());

@@ -29,7 +29,7 @@ public record LearningRate(double peak, ScheduleRecipe schedule, long updates) i
 
     /** The rate of an update, from 0 within the phase. */
     public double at(long update) {
-        int warmUp = schedule.warmUp();
+        int warmUp = schedule.warmUpOf(updates);
         if (update < warmUp) {
             return peak * update / warmUp;
         }

@@ -2,6 +2,7 @@ package org.waggle.executor.reward.external;
 
 import java.io.Serializable;
 import org.waggle.common.data.Split;
+import org.waggle.common.recipe.Passes;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.spi.Task;
 
@@ -15,13 +16,12 @@ import org.waggle.common.spi.Task;
  */
 public record TrainerState(int globalStep, int maxSteps, double epoch, int numTrainEpochs) implements Serializable {
     /** The state outside a run. */
-    static final TrainerState NONE = new TrainerState(0, 1, 0, 1);
+    public static final TrainerState NONE = new TrainerState(0, 1, 0, 1);
 
     /** Returns the state after a number of steps of a phase that trains on a task. */
     public static TrainerState after(int steps, PhaseRecipe phase, Task task) {
-        double problems = phase.problemsPerStep();
-        long size = Math.max(1, task.size(Split.TRAIN));
+        Passes passes = Passes.of(phase, Math.max(1, task.size(Split.TRAIN)));
         return new TrainerState(
-                steps, phase.steps(), steps * problems / size, (int) Math.ceil(phase.steps() * problems / size));
+                steps, phase.steps(), passes.after(steps), (int) Math.ceil(passes.after(phase.steps())));
     }
 }

@@ -1,0 +1,36 @@
+package org.waggle.common.recipe;
+
+/**
+ * A metric that ranks the evaluated steps of a run.
+ *
+ * @param metric one of {@link Recipe#measured}, or train/NAME for a metric of the training step; empty for none
+ */
+public record Criterion(String metric, Better better) {
+    private static final String TRAIN = "train/";
+
+    /** The direction in which a metric improves. */
+    public enum Better {
+        /** Lower for the validation loss and the training losses, else higher. */
+        AUTO,
+        /** As for a reward. */
+        HIGHER,
+        /** As for a loss. */
+        LOWER
+    }
+
+    /** Returns whether training logs the metric, rather than evaluation. */
+    public boolean isOfTraining(Recipe recipe) {
+        return metric.startsWith(TRAIN) && !recipe.measured().contains(metric);
+    }
+
+    /** Returns its name in {@code metrics.jsonl}. */
+    public String loggedName(Recipe recipe) {
+        return isOfTraining(recipe) ? metric.substring(TRAIN.length()) : "eval/" + metric;
+    }
+
+    /** Returns a value with the sign that makes higher better. */
+    public double score(double value) {
+        boolean isLoss = metric.matches("(train/.*)?loss");
+        return better == Better.LOWER || (better == Better.AUTO && isLoss) ? -value : value;
+    }
+}

@@ -1,0 +1,152 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ExchangeRecipe;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.NodeRecipe;
+import org.waggle.common.recipe.Passes;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.metrics.NumberText;
+import org.waggle.driver.plan.Lengths;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.Query;
+import org.waggle.executor.task.RowTask;
+
+/** Counts the usable rows of the phases that count their passes, before the first step. */
+final class RowCounts {
+    /** A generated task can have billions of problems. */
+    private static final long MAX_STEPS = 10_000_000;
+
+    private RowCounts() {}
+
+    /**
+     * Returns a run's lengths with the rows that they lack. Reads the data into the run folder if necessary.
+     *
+     * @throws RunException if a phase cannot make the passes that it asks for
+     */
+    static Lengths of(JavaSparkContext spark, Recipe recipe, RunFolder folder, Lengths known) {
+        Lengths lengths = known;
+        for (Recipe part : recipe.parts()) {
+            for (PhaseRecipe phase : part.phases()) {
+                if (areNeeded(recipe, phase)) {
+                    Long stored = known.rows().get(phase.name());
+                    long rows = stored == null ? count(phase, tasks(spark, recipe, part, phase, folder)) : stored;
+                    lengths = validated(recipe, phase, lengths.withRows(phase, rows));
+                }
+            }
+        }
+        return lengths;
+    }
+
+    /** Returns the line that {@code check} prints for a phase, given its first node's task. */
+    static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task) {
+        // The datasets that nodes have of their own are read only by a run.
+        boolean isUnread = !phase.hasOwnTask() && DerivedTask.source(task) instanceof RowTask;
+        return areNeeded(recipe, phase) && !isUnread
+                ? line(phase, validated(recipe, phase, Lengths.NONE.withRows(phase, count(phase, List.of(task)))))
+                : Optional.empty();
+    }
+
+    private static boolean areNeeded(Recipe recipe, PhaseRecipe phase) {
+        return Lengths.followsPasses(phase) || hasPassInterval(recipe, phase);
+    }
+
+    private static boolean hasPassInterval(Recipe recipe, PhaseRecipe phase) {
+        return phase.evaluateEvery().equals(Interval.PASS)
+                || recipe.checkpoints().every().equals(Interval.PASS);
+    }
+
+    private static List<Task> tasks(
+            JavaSparkContext spark, Recipe recipe, Recipe part, PhaseRecipe phase, RunFolder folder) {
+        if (!phase.hasOwnTask()) {
+            return RunData.opened(spark, recipe, folder, told -> {}).allNodes().values().stream()
+                    .map(NodeRecipe::task)
+                    .toList();
+        }
+        if (isQuery(phase)) {
+            return List.of(phase.task());
+        }
+        ModelSpec model = Models.ofRun(part, new Storage(spark.hadoopConfiguration()), folder)
+                .get(0)
+                .spec();
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told -> {}).bind(part);
+        return List.of(Datasets.opened(
+                spark, phase.task(), model, Needs.of(bound, phase), folder.dataOfPhase(phase.name()), told -> {}));
+    }
+
+    private static boolean isQuery(PhaseRecipe phase) {
+        return DerivedTask.source(phase.task()) instanceof Query;
+    }
+
+    private static long count(PhaseRecipe phase, List<Task> tasks) {
+        if (isQuery(phase)) {
+            throw uncountable(phase, "its query has no rows until the phase begins");
+        }
+        List<Long> sizes = tasks.stream()
+                .map(task -> Datasets.forPhase(task, phase).size(Split.TRAIN))
+                .distinct()
+                .toList();
+        if (sizes.size() > 1) {
+            throw uncountable(phase, "the tasks of the nodes differ in size");
+        }
+        return sizes.get(0);
+    }
+
+    /** Returns the lengths, or throws a {@link RunException} if the phase cannot make its passes over its rows. */
+    static Lengths validated(Recipe recipe, PhaseRecipe phase, Lengths lengths) {
+        Passes passes = lengths.passes(phase);
+        if (passes.rows() == Passes.ENDLESS
+                && (phase.steps() == PhaseRecipe.BY_PASSES || hasPassInterval(recipe, phase))) {
+            throw uncountable(phase, "its task generates problems without end");
+        }
+        if (phase.sampling().isPresent() && !(recipe.exchange() instanceof ExchangeRecipe.None)) {
+            throw uncountable(phase, "the exchange decides how many problems a node takes");
+        }
+        if (passes.usedRows() == 0) {
+            throw RunException.input(
+                    "Cannot train phase %s: its %,d usable rows do not fill a batch of %,d (lower the batch size, or set last-batch: smaller)",
+                    phase.name(), passes.rows(), passes.batchSize());
+        }
+        if (phase.steps() == PhaseRecipe.BY_PASSES && lengths.steps(phase) > MAX_STEPS) {
+            throw uncountable(phase, "they would take %,d steps".formatted(lengths.steps(phase)));
+        }
+        return lengths;
+    }
+
+    private static RunException uncountable(PhaseRecipe phase, String reason) {
+        return RunException.input(
+                "Cannot count the passes of phase %s: %s (give its length and intervals in steps, without last-batch)",
+                phase.name(), reason);
+    }
+
+    /** Describes the length of a phase as its recipe gives it; empty if its rows were not counted. */
+    static Optional<String> line(PhaseRecipe phase, Lengths lengths) {
+        Passes passes = lengths.passes(phase);
+        if (passes.rows() == Passes.ENDLESS) {
+            return Optional.empty();
+        }
+        long steps = lengths.steps(phase);
+        long skipped = passes.rows() - passes.usedRows();
+        return Optional.of("length of %s: %,d steps, %s passes over %,d rows%s%s"
+                .formatted(
+                        phase.name(),
+                        steps,
+                        NumberText.fixed(passes.after(steps), 2),
+                        passes.rows(),
+                        skipped == 0 ? "" : "; each pass skips a remainder of %,d".formatted(skipped),
+                        phase.steps() > 0 && phase.passes() > 0 ? "; steps overrides passes" : ""));
+    }
+}

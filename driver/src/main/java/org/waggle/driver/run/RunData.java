@@ -1,0 +1,41 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/** Opens the datasets and tables of a recipe and its nodes. */
+final class RunData {
+    private RunData() {}
+
+    /** Returns the recipe bound to the run's snapshots, which are written if they are missing. */
+    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> told) {
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        List<Model> models = Models.ofRun(recipe, storage, folder);
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told).bind(recipe);
+        Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), told);
+        for (Model model : models) {
+            ModelSpec node = model.spec();
+            Task own = opened.node(node.name()).task();
+            if (DerivedTask.source(own) instanceof RowTask) {
+                opened = opened.with(
+                        node.name(),
+                        Datasets.opened(spark, own, node, Needs.of(recipe), folder.data(node.name()), told));
+            }
+        }
+        return opened;
+    }
+}
