@@ -135,7 +135,7 @@ def network_api(script: Json) -> ModuleType:
 
 
 def training_peak(model: Tuned | General, batch: Json, values: int, checkpointing: bool) -> int:
-    tokens, scores = model.tokens(batch), torch.ones(2 + values, sum(batch["lengths"]))
+    tokens, scores = model.tokens(batch), torch.ones(3 + values, sum(batch["lengths"]))
     with Allocations() as counted:
         with torch.set_grad_enabled(not checkpointing):
             saved = model.script.forward_pass(*tokens, model.weights, model.extras, *model.constants, REALS, scores)
@@ -151,7 +151,7 @@ def scoring_peak(model: Tuned | General, batch: Json, values: int, has_lm_head: 
         if has_lm_head:
             model.script.head_gradient_norms(*arguments, torch.tensor([scored]), torch.empty(1))
         else:
-            model.script.score(*arguments, torch.empty(2 + values, scored))
+            model.script.score(*arguments, torch.empty(3 + values, scored))
     return counted.peak
 
 

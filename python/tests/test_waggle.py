@@ -50,8 +50,8 @@ def test_an_eval_dataset_that_no_reward_scores_gets_a_warning(sums: DataFrame, t
     trainer.setParams(reward="exact-match", settings=short(phase=False))
     scored = trainer.fit(training, tmp_path / "b", eval_dataset=held_out)
 
-    assert not any(name.startswith("eval/") for name in unscored.metrics.columns)
-    assert any(name.startswith("eval/") for name in scored.metrics.columns)
+    assert not any(name.startswith("eval/held-out") for name in unscored.metrics.columns)
+    assert any(name.startswith("eval/held-out") for name in scored.metrics.columns)
     assert not any("eval_dataset" in str(warning.message) for warning in recwarn)
 
 

@@ -90,7 +90,7 @@ def forward_pass(
     frequencies: Tensor,
     numbers: Tensor,
     reals: Tensor,  # [2]: eps, temperature
-    out: Tensor,  # [2 + n, N]: gets log-probabilities, entropies and the n values; see write_scores()
+    out: Tensor,  # [3 + n, N]: gets the scores of heads_forward(); see write_scores()
 ) -> List[Tensor]:
     """Returns what backward_pass() takes as saved."""
     model = decoder(weights, with_scratch(extras), frequencies, numbers, float(reals[0]))
@@ -140,7 +140,7 @@ def backward_pass(
     plan: Tensor,
     sizes: Tensor,
     selected: Tensor,
-    dscores: Tensor,  # [2 + n, N]: derivatives of the loss by log-probabilities, entropies and values
+    dscores: Tensor,  # [3 + n, N]: derivatives of the loss by the scores
     weights: List[Tensor],
     extras: Dict[str, Tensor],
     gradients: List[Tensor],  # as the weights: gets the gradient of the loss added

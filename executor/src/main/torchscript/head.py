@@ -33,8 +33,8 @@ def head_logits(h: Tensor, head: Head) -> Tensor:
 
 
 def head_forward(h: Tensor, head: Head, targets: Tensor, temperature: float, chunk: int) -> Tensor:
-    """Log-probabilities of targets [N] and entropies, [2, N], for hidden states h [N, H]."""
-    scores = torch.empty([2, h.size(0)], dtype=torch.float32, device=h.device)
+    """Scores [3, N] for hidden states h [N, H]: log-probabilities of targets [N], entropies, and 1 where a target is top-1."""
+    scores = torch.empty([3, h.size(0)], dtype=torch.float32, device=h.device)
     rows = rows_at_once(head.matrix.weight.size(0), h)
     for own_h, own_targets, own_scores in zip(h.split(chunk), targets.split(chunk), scores.split(chunk, 1)):
         products, shifts = shifted_products(own_h, head.matrix.weight, own_targets)
@@ -49,7 +49,7 @@ def head_backward(
     h: Tensor, head: Head, dw: Tensor, targets: Tensor, scores: Tensor, dscores: Tensor, temperature: float, chunk: int
 ) -> Tensor:
     """Adds dL/dweight to dw, unless that is empty, and returns dL/dh, for the scores of head_forward() and
-    dscores = dL/dscores [2, N], which come from the CPU.
+    dscores = dL/dscores [3, N], which come from the CPU.
     """
     dh = torch.empty_like(h)
     rows = rows_at_once(head.matrix.weight.size(0), h)
@@ -104,7 +104,7 @@ def temper(z: Tensor, temperature: float) -> Tensor:
 def score_rows(z: Tensor, targets: Tensor, temperature: float, out: Tensor) -> None:
     """Writes log p(target) = y - log W and ent = log W - sum(e^y y) / W, with y = z / temperature - max and W = sum(e^y).
 
-    Overwrites z.
+    The third row is 1 where the target has the largest logit. Overwrites z.
     """
     y = temper(z, temperature)
     y.sub_(y.amax(-1, keepdim=True))
@@ -113,6 +113,7 @@ def score_rows(z: Tensor, targets: Tensor, temperature: float, out: Tensor) -> N
     total = e.sum(-1)
     out[0].copy_(target - torch.log(total))
     out[1].copy_(torch.log(total) - e.mul_(y).sum(-1) / total)
+    out[2].copy_(target == 0)
 
 
 def logits_backward(

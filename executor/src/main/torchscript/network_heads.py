@@ -29,9 +29,9 @@ def scored_rows(out: Tensor, net: Net, scored: Scored) -> Tensor:
 
 
 def scores_forward(out: Tensor, net: Net, scored: Scored) -> Tensor:
-    """Scores [2 + n, N] as in heads_forward(). An encoder's values are the logits of the sequences scored.rows."""
+    """Scores [3 + n, N] as in heads_forward(). An encoder's values are the logits of the sequences scored.rows."""
     if setting(net, "head.encoder") > 0:
-        return torch.cat([out.new_zeros([2, scored.rows.size(0)]), out.index_select(0, scored.rows).t()])
+        return torch.cat([out.new_zeros([3, scored.rows.size(0)]), out.index_select(0, scored.rows).t()])
     return heads_forward(scored_rows(out, net, scored), decoder_heads(net, net.weights), scored)
 
 
@@ -43,9 +43,9 @@ def write_outputs(target: Tensor, scores: Tensor, out: Tensor, net: Net, scored:
 def scores_backward(
     out: Tensor, net: Net, scored: Scored, scores: Tensor, dscores: Tensor, gradients: Dict[str, Tensor]
 ) -> Tensor:
-    """Adds the gradients of a decoder's heads and returns dL/dout, given dscores [2 + n, N] on the CPU."""
+    """Adds the gradients of a decoder's heads and returns dL/dout, given dscores [3 + n, N] on the CPU."""
     if setting(net, "head.encoder") > 0:
-        drows = dscores[2:].to(device=out.device, non_blocking=True).t()
+        drows = dscores[3:].to(device=out.device, non_blocking=True).t()
     else:
         heads, dheads = decoder_heads(net, net.weights), decoder_heads(net, gradients)
         drows = heads_backward(scored_rows(out, net, scored), heads, dheads, scored, scores, dscores)

@@ -31,12 +31,12 @@ def scored(selected: Tensor, temperature: float, beside: Tensor) -> Scored:
 
 
 def heads_forward(h: Tensor, heads: Heads, scored: Scored) -> Tensor:
-    """Scores [2 + n, N] of hidden states [N, H]: log-probabilities and entropies (0 without an LM head), then values."""
+    """Scores [3 + n, N] of hidden states [N, H]: those of head_forward() (0 without an LM head), then values."""
     lm, bias = heads.lm, heads.value_bias
     if lm is not None:
         scores = head_forward(h, lm, scored.targets, scored.temperature, heads.chunk)
     else:
-        scores = torch.zeros([2, h.size(0)], device=h.device)
+        scores = torch.zeros([3, h.size(0)], device=h.device)
     if heads.values.size(0) > 0:
         values = heads.values.float() @ h.float().t()
         if bias is not None:
@@ -46,7 +46,7 @@ def heads_forward(h: Tensor, heads: Heads, scored: Scored) -> Tensor:
 
 
 def write_scores(out: Tensor, scores: Tensor, h: Tensor) -> None:
-    """Writes scores [2 + n, N] to out. If that has H more rows, they get the hidden states [N, H]."""
+    """Writes scores [3 + n, N] to out. If that has H more rows, they get the hidden states [N, H]."""
     out.copy_(scores if out.size(0) == scores.size(0) else torch.cat([scores, h.float().t()]))
 
 
@@ -58,7 +58,7 @@ def heads_backward(h: Tensor, heads: Heads, dheads: Heads, scored: Scored, score
     else:
         dh = torch.zeros_like(h)
     if heads.values.size(0) > 0:
-        dvalues = dscores[2 : scores.size(0)].to(device=h.device, non_blocking=True)
+        dvalues = dscores[3 : scores.size(0)].to(device=h.device, non_blocking=True)
         values_backward(h, heads.values, dheads.values, dheads.value_bias, dvalues, dh)
     if dscores.size(0) > scores.size(0):
         dh.add_(dscores[scores.size(0) :].t().to(dh))

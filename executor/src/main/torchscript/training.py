@@ -57,7 +57,7 @@ def heads_of(model: Decoder) -> Heads:
 
 def forward(model: Decoder, batch: PackedBatch, scored: Scored, saves: bool) -> List[Tensor]:
     """What backward() needs: the tensors of Saved for each layer, or where autograd records nothing only its input; then
-    the input of the last norm [T, H], the hidden states that predict [N, H], and their scores [2 + n, N].
+    the input of the last norm [T, H], the hidden states that predict [N, H], and their scores [3 + n, N].
 
     saves: False leaves out the layers' inputs, if no backward pass follows.
     """
@@ -78,7 +78,7 @@ def forward(model: Decoder, batch: PackedBatch, scored: Scored, saves: bool) -> 
 def backward(
     model: Decoder, gradients: Gradients, batch: PackedBatch, scored: Scored, saved: List[Tensor], dscores: Tensor
 ) -> None:
-    """Adds the gradients of what is trained, given dscores = dL/dscores [2 + n, N], on the CPU."""
+    """Adds the gradients of what is trained, given dscores = dL/dscores [3 + n, N], on the CPU."""
     dw = gradients.weights
     config = model.config
     x, h, scores = saved[-3], saved[-2], saved[-1]

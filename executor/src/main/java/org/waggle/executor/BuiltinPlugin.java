@@ -38,6 +38,7 @@ import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.episode.JavaEnvironment;
+import org.waggle.executor.evaluator.AllRewards;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
 import org.waggle.executor.evaluator.ContaminationAudit;
@@ -212,6 +213,7 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Evaluator.class, "greedy", Greedy.class)
                 .add(Evaluator.class, "reward-accuracy", RewardAccuracy.class)
                 .add(Evaluator.class, "mean-score", MeanScore.class)
+                .add(Evaluator.class, "all-rewards", AllRewards.class)
                 .add(Evaluator.class, "drift", Drift.class)
                 .add(Evaluator.class, "pass-at-k", PassAtK.class)
                 .add(Evaluator.class, "majority-at-k", MajorityAtK.class)

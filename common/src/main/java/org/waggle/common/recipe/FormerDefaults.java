@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Records;
 import org.waggle.common.spi.ComponentRegistry;
@@ -66,12 +67,18 @@ public final class FormerDefaults {
         Optional<YamlNode> former = defaultOfItsTime(key, written);
         if (has(stored, key, former) && has(given, key, key.otherwise())) {
             log.accept("hint: the run keeps %s: %s, which was the default of an earlier release"
-                    .formatted(
-                            RecordReader.below(path, key.name()),
-                            former.orElseThrow().shown()));
+                    .formatted(RecordReader.below(path, key.name()), shown(former.orElseThrow())));
             return key.of(stored);
         }
         return mergeChild(key.of(given), key.of(stored), written, path, key.name());
+    }
+
+    private static String shown(YamlNode value) {
+        return value instanceof YamlNode.Mapping mapping
+                ? mapping.values().entrySet().stream()
+                        .map(entry -> entry.getKey() + ": " + entry.getValue().shown())
+                        .collect(Collectors.joining(", ", "{", "}"))
+                : value.shown();
     }
 
     private Object mergeChild(Object given, Object stored, YamlNode parent, String path, String step) {

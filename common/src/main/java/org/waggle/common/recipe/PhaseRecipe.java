@@ -134,6 +134,11 @@ public interface PhaseRecipe extends Component {
      */
     default void validate(Task task, Problem problem) {}
 
+    /** Returns the standard metrics of its validation, such as {@code loss}; empty if it has no validation loss. */
+    default Set<String> validationMetrics(Recipe recipe) {
+        return Set.of();
+    }
+
     /** Contradictions with the rest of the recipe, one sentence each. */
     default List<String> contradictions(Recipe recipe) {
         List<String> found = new ArrayList<>();

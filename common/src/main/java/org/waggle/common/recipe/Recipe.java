@@ -36,6 +36,7 @@ import org.waggle.common.spi.Tracker;
  * @param episodes the limits of that interaction
  * @param rewards the reward channels by name
  * @param evaluators what is measured on held-out problems, by name
+ * @param validation the loss on held-out problems
  * @param engine how the work is cut up
  * @param checkpoints when to save and what to keep
  * @param nodes the policies that train side by side, by name; empty for one
@@ -71,6 +72,9 @@ public record Recipe(
 
         @Auto(Choice.EVALUATORS) @Doc("Evaluations on the held-out set by name, logged as eval/NAME/METRIC.")
         Map<String, Evaluator> evaluators,
+
+        @Later("{loss: never}") @Default("{loss: datasets}") @Doc("The loss on the held-out set.")
+        ValidationRecipe validation,
 
         @Default("{}") @Doc("Parallelism, precision and memory settings.")
         EngineRecipe engine,
@@ -129,8 +133,15 @@ public record Recipe(
         return !(environment instanceof Environment.None);
     }
 
-    /** All that is measured, as EVALUATOR/METRIC. */
+    /** Returns the metrics of evaluators and of validation, without the prefix {@code eval/}. */
     public SortedSet<String> measured() {
+        SortedSet<String> names = evaluatorMetrics();
+        phases.forEach(phase -> names.addAll(phase.validationMetrics(this)));
+        return names;
+    }
+
+    /** Returns the evaluators' metrics, as EVALUATOR/METRIC. */
+    public SortedSet<String> evaluatorMetrics() {
         SortedSet<String> names = new TreeSet<>();
         evaluators.forEach((name, evaluator) -> evaluator.metrics().forEach(metric -> names.add(name + "/" + metric)));
         return names;
@@ -206,6 +217,7 @@ public record Recipe(
                 episodes,
                 rewards,
                 evaluators,
+                validation,
                 engine,
                 checkpoints,
                 otherNodes,
@@ -271,6 +283,7 @@ public record Recipe(
                 episodes,
                 otherRewards,
                 fewer,
+                validation,
                 engine,
                 isMeasured ? checkpoints : checkpoints.withoutBest(),
                 nodes,
@@ -299,6 +312,7 @@ public record Recipe(
                 episodes,
                 rewards,
                 evaluators,
+                validation,
                 engine,
                 checkpoints,
                 fewer,
@@ -349,6 +363,7 @@ public record Recipe(
                 episodes,
                 rewards,
                 evaluators,
+                validation,
                 engine,
                 checkpoints,
                 nodes,

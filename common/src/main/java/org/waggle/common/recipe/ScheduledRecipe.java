@@ -61,9 +61,10 @@ public sealed interface ScheduledRecipe extends Component {
 
         @Override
         public List<String> contradictions(Recipe recipe) {
-            return recipe.measured().contains(metric)
+            return recipe.evaluatorMetrics().contains(metric)
                     ? List.of()
-                    : List.of("Invalid scheduled.metric: %s (must be one of %s)".formatted(metric, recipe.measured()));
+                    : List.of("Invalid scheduled.metric: %s (must be one of %s)"
+                            .formatted(metric, recipe.evaluatorMetrics()));
         }
     }
 }

@@ -25,7 +25,7 @@ class RecipeSyntaxTest {
     void fileThatIsNoMapIsRefused() {
         assertThat(new RecipeText("hello\n").refusal())
                 .isEqualTo("Invalid recipe: hello (must be a map of name, seed, models, task, environment, episodes,"
-                        + " rewards, evaluators, engine, checkpoints, nodes, exchange, scheduled, trackers,"
+                        + " rewards, evaluators, validation, engine, checkpoints, nodes, exchange, scheduled, trackers,"
                         + " rollouts, phases), recipe.yaml line 1");
     }
 

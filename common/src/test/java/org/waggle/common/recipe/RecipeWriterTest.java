@@ -130,6 +130,7 @@ class RecipeWriterTest {
                 recipe.episodes(),
                 recipe.rewards(),
                 recipe.evaluators(),
+                recipe.validation(),
                 recipe.engine(),
                 recipe.checkpoints(),
                 recipe.nodes(),

@@ -144,7 +144,9 @@ final class CompareCommand implements Callable<Integer> {
                 .filter(phase -> !phase.trains() && phase.sampling().isEmpty())
                 .flatMap(phase -> recipe.of(phase).rewards().keySet().stream())
                 .map(reward -> StepMetrics.PAIR_ACCURACY + reward);
-        return Stream.concat(recipe.measured().stream(), ofPairs).distinct().toList();
+        return Stream.concat(recipe.evaluatorMetrics().stream(), ofPairs)
+                .distinct()
+                .toList();
     }
 
     private String again() {

@@ -5,22 +5,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.CheckpointStore;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Environment;
-import org.waggle.common.spi.Task;
 import org.waggle.driver.evaluation.Measurements;
 import org.waggle.driver.evaluation.TaskEvaluation;
 import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.ModelLoss;
 import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.Generator;
@@ -43,9 +46,10 @@ import picocli.CommandLine.Spec;
         name = "evaluate",
         description = {
             "Evaluates a model, a reward function, a reward model or an LLM judge.",
-            "By default, runs the evaluators of the run's recipe or of --recipe. --task",
-            "reports pass@k and maj@k with standard errors over problems, and uses Spark",
-            "only to read datasets. --ranked and --fool evaluate a reward."
+            "By default, reports the evaluators and the validation loss of the run's",
+            "recipe or of --recipe. --task reports pass@k and maj@k with standard errors",
+            "over problems, and uses Spark only to read datasets. --ranked and --fool",
+            "evaluate a reward."
         },
         footer = {
             "",
@@ -115,17 +119,42 @@ final class EvaluateCommand implements Callable<Integer> {
         RunFolders folders = new RunFolders(spark.storage());
         Recipe read = judged(source, folders, recipe(source, folders));
         Model model = choice.readFor(read, spark.storage(), source);
-        if (read.evaluators().isEmpty()) {
-            throw RunException.input("Missing value: evaluators (the recipe defines none)");
-        }
+
         Optional<RunFolder> own = Optional.of(source)
                 .filter(name -> recipe == null && folders.isRun(name))
                 .map(folders::open);
+        Optional<ModelLoss> loss = own.isPresent() ? lossOfRun(source, folders, read) : ModelLoss.of(read, model);
+        if (read.evaluators().isEmpty() && loss.isEmpty()) {
+            throw RunException.input(
+                    "Missing value: evaluators (the recipe defines none, and no validation loss for this model; see validation.loss and task.held-out)");
+        }
         try (JavaSparkContext context = spark.open("evaluate")) {
-            System.out.print(Measurements.table(
-                    Evaluation.run(context, read, model, data(source, folders, read), own, choice.checkpoint())));
+            Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
+            SortedMap<String, Measurement> measured =
+                    Evaluation.run(context, read, subject, data(source, folders, read), own, StopSignal.never());
+            if (measured.isEmpty() && read.evaluators().isEmpty()) {
+                throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
+            }
+            System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
         }
         return 0;
+    }
+
+    private Optional<ModelLoss> lossOfRun(String source, RunFolders folders, Recipe read) {
+        return ModelLoss.of(
+                        read,
+                        folders.storage(),
+                        folders.open(source),
+                        folders.modelFolder(source, choice.choice()).folder())
+                .map(loss -> isAsStored(
+                                source,
+                                folders,
+                                read,
+                                it -> it.phases().stream()
+                                        .map(PhaseRecipe::task)
+                                        .toList())
+                        ? loss
+                        : loss.withoutSnapshot());
     }
 
     private int measureReward() {
@@ -213,15 +242,14 @@ final class EvaluateCommand implements Callable<Integer> {
     private static Optional<org.apache.hadoop.fs.Path> data(String source, RunFolders folders, Recipe recipe) {
         return Optional.of(source)
                 .filter(run -> DerivedTask.source(recipe.task()) instanceof RowTask && folders.isRun(run))
-                .filter(run -> hasTask(run, folders, recipe.task()))
+                .filter(run -> isAsStored(run, folders, recipe, Recipe::task))
                 .map(folders::data);
     }
 
-    private static boolean hasTask(String run, RunFolders folders, Task task) {
+    private static boolean isAsStored(String run, RunFolders folders, Recipe recipe, Function<Recipe, Object> part) {
         try {
-            return RecipeOptions.complete(run + "/recipe.yaml", folders.recipe(run), List.of())
-                    .task()
-                    .equals(task);
+            return part.apply(RecipeOptions.complete(run + "/recipe.yaml", folders.recipe(run), List.of()))
+                    .equals(part.apply(recipe));
         } catch (RunException e) {
             // It may name a class whose jar isn't given, and isn't needed.
             return false;

@@ -29,7 +29,7 @@ final class ModelOptions {
             description = "Quantization of the base model: nf4 or none (default: as it is stored, or was in training).")
     private Quantization quantization = Quantization.AUTO;
 
-    private ModelChoice choice() {
+    ModelChoice choice() {
         return new ModelChoice(checkpoint, node);
     }
 

@@ -27,6 +27,8 @@ public final class Hints {
             new TruncatedObservations(),
             new EntropyCollapse(0.001, 0.9, 0.9),
             new GradientExplosion(10, 5),
+            new Overfitting(0.02),
+            new SkippedRows(),
             new RewardZero(5),
             StaysZero.CRITIQUES,
             StaysZero.UNLABELLED_PAIRS,

@@ -2,7 +2,9 @@ package org.waggle.driver.hint;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -16,13 +18,35 @@ final class Recent {
 
     private final MetricsLine first;
     private final Deque<MetricsLine> latest = new ArrayDeque<>();
+    private final List<Validated> validations = new ArrayList<>();
+    private DoubleSummaryStatistics losses = new DoubleSummaryStatistics();
+    private double skipped;
+
+    /** A validation loss, and the mean training loss of the steps since the previous one. */
+    record Validated(int step, double loss, double trainingLoss) {}
 
     Recent(MetricsLine first) {
         this.first = first;
-        latest.add(first);
+        add(first);
+    }
+
+    /** Returns all validations of the phase, oldest first. */
+    List<Validated> validations() {
+        return Collections.unmodifiableList(validations);
+    }
+
+    /** Returns how many held-out rows the phase's validation skips. */
+    double skipped() {
+        return skipped;
     }
 
     void add(MetricsLine line) {
+        line.number("loss").ifPresent(losses);
+        line.number(MetricsLine.VALIDATION_LOSS).ifPresent(loss -> {
+            validations.add(new Validated(line.step(), loss, losses.getAverage()));
+            losses = new DoubleSummaryStatistics();
+        });
+        skipped = line.number("eval/skipped").orElse(skipped);
         latest.add(line);
         if (latest.size() > LENGTH) {
             latest.removeFirst();

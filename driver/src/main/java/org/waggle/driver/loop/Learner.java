@@ -8,6 +8,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.spi.Objective;
+import org.waggle.driver.phase.TextPhase;
 import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.GradientStage;
@@ -110,7 +111,8 @@ public final class Learner {
 
     private List<GradientWorker> workers(Objective objective, Step step, int update, Experience experience) {
         boolean isOnPolicy = experience.fresh() && experience.plan().updates() == 1;
-        Ratios ratios = isOnPolicy ? Ratios.ON_POLICY : Ratios.RECORDED;
+        Ratios sampled = isOnPolicy ? Ratios.ON_POLICY : Ratios.RECORDED;
+        Ratios ratios = step.phase() instanceof TextPhase ? Ratios.SUPERVISED : sampled;
         // At the first update, any gap comes from the sampler's arithmetic or from its staleness.
         boolean measuresGap =
                 update == 0 && experience.fresh() && !experience.batch().isEmpty();

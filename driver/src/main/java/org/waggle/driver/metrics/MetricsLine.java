@@ -34,6 +34,9 @@ public record MetricsLine(
     /** What several nodes together are called. */
     public static final String MEAN = "mean";
 
+    /** The name of the validation loss. */
+    public static final String VALIDATION_LOSS = "eval/loss";
+
     private static final String NODE = "node/";
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,7 +1,9 @@
 package org.waggle.driver.phase;
 
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -11,10 +13,13 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.SampleSummary;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.StopReason;
+import org.waggle.common.data.WeightedSums;
 import org.waggle.common.episode.RepeatedResults;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Step;
+import org.waggle.driver.stage.GradientStage;
 
 /** Numbers of a batch of rollouts, by the field's names. */
 public final class StepMetrics {
@@ -65,7 +70,30 @@ public final class StepMetrics {
         metrics.put("entropy", mean(samples.stream().mapToDouble(SampleSummary::meanEntropy)));
         // Inference servers return no entropies; the objective's metric of this name is logged instead.
         metrics.remove("entropy", Double.NaN);
+        addSpreads(samples, metrics);
         return metrics;
+    }
+
+    /** Adds TRL's standard deviations over the whole batch, and its extreme lengths. */
+    private static void addSpreads(List<SampleSummary> samples, Map<String, Double> metrics) {
+        sampleDeviation(samples.stream().mapToDouble(SampleSummary::reward))
+                .ifPresent(std -> metrics.put("reward_std", std));
+        for (String channel : samples.get(0).channels().keySet()) {
+            sampleDeviation(samples.stream()
+                            .mapToDouble(sample -> sample.channels().get(channel)))
+                    .ifPresent(std -> metrics.put("reward_std/" + channel, std));
+        }
+        IntSummaryStatistics lengths =
+                samples.stream().mapToInt(SampleSummary::trainedTokens).summaryStatistics();
+        metrics.put("completions/min_length", (double) lengths.getMin());
+        metrics.put("completions/max_length", (double) lengths.getMax());
+    }
+
+    private static OptionalDouble sampleDeviation(DoubleStream scores) {
+        double[] values = scores.filter(score -> !Double.isNaN(score)).toArray();
+        return values.length < 2
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(deviation(values) * Math.sqrt(values.length / (values.length - 1.0)));
     }
 
     /**
@@ -137,6 +165,14 @@ public final class StepMetrics {
     /** Mean reward of the completions that have one, 0 if none has. */
     public static double reward(List<GroupSummary> batch) {
         return mean(batch.stream().flatMap(group -> group.samples().stream()).mapToDouble(SampleSummary::reward));
+    }
+
+    /** Returns the tokens that a run has trained on, from its earlier lines and the sums of this step's updates. */
+    public static double tokensSoFar(List<MetricsLine> earlier, WeightedSums updates) {
+        double before = earlier.isEmpty()
+                ? 0
+                : earlier.get(earlier.size() - 1).number(GradientStage.TOKENS).orElse(0);
+        return before + updates.sums().getOrDefault(GradientStage.TOKENS, new double[1])[0];
     }
 
     /** Number of sampled tokens. */

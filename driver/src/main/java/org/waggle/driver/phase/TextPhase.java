@@ -1,11 +1,13 @@
 package org.waggle.driver.phase;
 
 import java.util.List;
+import java.util.Set;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
@@ -30,6 +32,11 @@ public interface TextPhase extends Phase {
     /** Returns the task that a node's items are made from. */
     default Guarded<Task> examples(RunContext context, int node) {
         return context.task(node);
+    }
+
+    @Override
+    default Set<String> validationMetrics(Recipe recipe) {
+        return Validation.metrics(recipe, this);
     }
 
     @Override

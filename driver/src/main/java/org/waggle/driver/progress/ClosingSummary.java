@@ -46,7 +46,12 @@ public record ClosingSummary(
 
                 Try next:
                 %s""".formatted(
-                        done(), withoutUpdates() + scores(), new NodeTable(lines).text(), checkpoint, run, commands());
+                        done(),
+                        withoutUpdates() + scores() + ValidationText.summary(lines),
+                        new NodeTable(lines).text(),
+                        checkpoint,
+                        run,
+                        commands());
     }
 
     private String done() {

@@ -34,6 +34,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     private final InstantSource clock;
     private final Pace pace;
     private @Nullable Accuracy accuracy;
+    private Optional<MetricsLine> validated = Optional.empty();
     private boolean isLongTold;
 
     ProgressDisplay(Progress progress, InstantSource clock) {
@@ -61,9 +62,12 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     /** Shows a step that has ended. */
     public final void show(MetricsLine line) {
         accuracy = line.heldOutScore().orElse(accuracy);
+        validated = line.number(MetricsLine.VALIDATION_LOSS).isPresent()
+                ? Optional.of(line)
+                : validated.filter(earlier -> earlier.phase().equals(line.phase()));
         pace.ended(line.step(), clock.instant());
         Optional<Duration> left = pace.left(totalSteps);
-        draw(new StepView(line, totalSteps, Optional.ofNullable(accuracy), left));
+        draw(new StepView(line, totalSteps, Optional.ofNullable(accuracy), validated, left));
         // The step's line has room for one evaluator, which alone would read as the total of several rewards.
         List<String> scores = line.heldOutScores().stream()
                 .map(score -> score.evaluator() + " " + score.text())

@@ -15,9 +15,15 @@ import org.waggle.driver.metrics.NumberText;
  * @param line the step's metrics
  * @param totalSteps steps of the whole run
  * @param accuracy the latest held-out score, of this step or an earlier one; empty before the first
+ * @param validated the latest line of this phase with a validation loss
  * @param left estimated time to the end; empty before it can be told
  */
-record StepView(MetricsLine line, int totalSteps, Optional<Accuracy> accuracy, Optional<Duration> left) {
+record StepView(
+        MetricsLine line,
+        int totalSteps,
+        Optional<Accuracy> accuracy,
+        Optional<MetricsLine> validated,
+        Optional<Duration> left) {
     private static final String GAP = "  ";
     private static final int MIN_BAR = 10;
     private static final int MAX_BAR = 30;
@@ -44,7 +50,7 @@ record StepView(MetricsLine line, int totalSteps, Optional<Accuracy> accuracy, O
 
     /** The same view some time later: less time is left. */
     StepView after(Duration passed) {
-        return new StepView(line, totalSteps, accuracy, left.map(time -> later(time, passed)));
+        return new StepView(line, totalSteps, accuracy, validated, left.map(time -> later(time, passed)));
     }
 
     private static Duration later(Duration left, Duration passed) {
@@ -66,6 +72,7 @@ record StepView(MetricsLine line, int totalSteps, Optional<Accuracy> accuracy, O
         } else {
             line.number("loss").ifPresent(loss -> facts.add("loss " + NumberText.fixed(loss, 3)));
         }
+        validated.ifPresent(found -> facts.add("eval " + ValidationText.of(found, "eval/")));
         accuracy.ifPresent(found -> facts.add("eval " + NumberText.fixed(found.value(), 2)));
         line.number("tokens_per_second").ifPresent(speed -> facts.add(NumberText.grouped(speed) + " tok/s"));
         left.ifPresent(time -> facts.add("left " + NumberText.duration(time)));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.driver.chart.Chart;
@@ -25,7 +26,11 @@ final class Plots {
 
     private static final String REFUSED = "exchange/rejected/";
     private static final String DROPPED = "reward/dropped";
-    private static final Plot LOSS = values("Loss", "loss", "loss");
+    private static final Plot LOSS = new Plot(
+            "Loss", "loss", Range.VALUES, 1, ordered("loss", "loss", MetricsLine.VALIDATION_LOSS, "validation loss"));
+
+    /** Validation is drawn in the charts of its phase's training metrics. */
+    private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|rewards|logps|labels)/.*)");
 
     /** Not in every step, so not drawn; what is left is what every step pays. */
     private static final List<String> BESIDE = List.of("evaluate", "checkpoint");
@@ -52,7 +57,11 @@ final class Plots {
                 + figures(Stream.of(
                         values("Completion length", "tokens, mean", "completions/mean_length"),
                         new Plot("Turns and tool calls", "per episode, mean", Range.VALUES, 1, episodes()),
-                        shares("Preference accuracy", "share of pairs", Map.of("rewards/accuracies", "accuracy"))));
+                        shares(
+                                "Preference accuracy",
+                                "share of pairs",
+                                withValidation("rewards/accuracies", "accuracy")),
+                        shares("Label accuracy", "share of labels", withValidation("labels/accuracy", "accuracy"))));
     }
 
     /** Returns the figures of the evaluators; each graded reward has its own scale. */
@@ -74,7 +83,8 @@ final class Plots {
     /** Plots each metric of evaluations that have neither an accuracy nor a reward, such as a job's. */
     private Stream<Plot> otherEvaluations() {
         return run.metrics("eval/").stream()
-                .filter(name -> !name.endsWith("_se"))
+                .filter(name ->
+                        !name.endsWith("_se") && !VALIDATION.matcher(name).matches())
                 .map(name -> values(name.substring("eval/".length()), "value", name));
     }
 
@@ -125,6 +135,13 @@ final class Plots {
                 new Plot("Rejected external groups", "groups", Range.VALUES, 1, refused()),
                 values("Log-probability of external tokens", "nats per token", "exchange/external_logp"),
                 shares("Episodes cut off by a limit", "share", Map.of("episodes/truncated", "cut off")),
+                shares("Token accuracy", "share of tokens", withValidation("mean_token_accuracy", "accuracy")),
+                new Plot(
+                        "Reward margin",
+                        "chosen - rejected",
+                        Range.VALUES,
+                        1,
+                        withValidation("rewards/margins", "margin")),
                 values("Entropy", "nats per token", "entropy"),
                 shares(
                         "Completions truncated at max-tokens",
@@ -224,6 +241,10 @@ final class Plots {
                 .sorted(Comparator.comparing(Accuracy::evaluatorOf))
                 .forEach(name -> labels.put(name, Accuracy.evaluatorOf(name)));
         return labels;
+    }
+
+    private static Map<String, String> withValidation(String metric, String label) {
+        return ordered(metric, label, "eval/" + metric, "validation " + label);
     }
 
     private static Plot values(String title, String unit, String metric) {

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.CheckpointStore;
@@ -23,13 +25,15 @@ import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunCode;
+import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.StateHolding;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.reward.external.PythonCode;
 
-/** Measures a model with the evaluators of a recipe, through the same stages as training. */
+/** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
 public final class Evaluation {
     private Evaluation() {}
 
@@ -64,6 +68,26 @@ public final class Evaluation {
      */
     public static SortedMap<String, Measurement> run(
             JavaSparkContext spark, Recipe given, Model model, Optional<Path> data, Optional<RunFolder> run, int step) {
+        return run(spark, given, new Subject(model, step, Optional.empty()), data, run, StopSignal.never());
+    }
+
+    /**
+     * What is evaluated.
+     *
+     * @param step keys the draws
+     * @param loss the validation loss that is computed besides the evaluators
+     */
+    public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
+
+    /** As the other {@code run}, with the metrics of validation. */
+    public static SortedMap<String, Measurement> run(
+            JavaSparkContext spark,
+            Recipe given,
+            Subject subject,
+            Optional<Path> data,
+            Optional<RunFolder> run,
+            StopSignal stop) {
+        Model model = subject.model();
         Storage storage = new Storage(spark.hadoopConfiguration());
         Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(given))
                 .orElseGet(() -> StoredCode.originals(given));
@@ -92,15 +116,27 @@ public final class Evaluation {
                                                 .orElse(new Path(temporary.folder(), "task")),
                                         told -> {}),
                                 List.of(model.named("policy")),
-                                StopSignal.never(),
+                                stop,
                                 StateHolding.inMemory(spark, recipe.engine().gradientTransport()),
                                 new RunCode(spark, recipe, code))
                         .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
-            return new EvaluationStage(
-                            session.context(),
-                            () -> List.of(initial(recipe, model.spec().name(), storage)))
-                    .run(step, session.initial().fresh(List.of(model.weights())))
+            return measure(session, subject, new Path(temporary.folder(), "phase"));
+        }
+    }
+
+    private static SortedMap<String, Measurement> measure(Session session, Subject subject, Path scratch) {
+        RunContext context = session.context();
+        Supplier<List<Model>> initial =
+                () -> List.of(initial(context.recipe(), subject.model().spec().name(), session.storage()));
+        Policies policies = session.initial().fresh(List.of(subject.model().weights()));
+        try {
+            SortedMap<String, Measurement> measured = new EvaluationStage(context, initial)
+                    .run(subject.step(), policies)
                     .get(0);
+            subject.loss().ifPresent(loss -> measured.putAll(loss.measure(session, policies, initial, scratch)));
+            return measured;
+        } finally {
+            session.update().release(policies);
         }
     }
 

@@ -18,6 +18,7 @@ import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.phase.ServerLimits;
+import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.SparkSessions;
@@ -51,6 +52,7 @@ record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage 
         new StoredCode(storage, folder).hints(recipe).forEach(this::hint);
         hint(PromptDay.told(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
+        hint(Validation.hint(session.context().recipe()));
         if (finished == 0) {
             new JudgePlan(recipe, storage).hints().forEach(this::hint);
         }

@@ -7,20 +7,24 @@ import java.util.stream.IntStream;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.EvaluationStage;
 import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.stage.ValidationStage;
 import org.waggle.driver.state.Policies;
 
 /** Evaluates the policies during a run, and names the results as metrics. */
-record RunEvaluation(Recipe recipe, EvaluationStage evaluators, Previews previews) {
+record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evaluators, Previews previews) {
     private static final String EVAL = "eval/";
     private static final String NODE = "node/";
     private static final double NANOS = 1e9;
 
     static RunEvaluation of(Recipe run, Part part, Session session, RunFolder folder) {
         return new RunEvaluation(
-                session.context().recipe(),
+                session.context(),
+                folder,
                 new EvaluationStage(session.context(), () -> part.initialModels(run, session.storage())),
                 new Previews(run, session.context(), session.storage(), folder));
     }
@@ -35,20 +39,33 @@ record RunEvaluation(Recipe recipe, EvaluationStage evaluators, Previews preview
     SortedMap<String, Double> after(Step step, Policies policies) {
         long start = System.nanoTime();
         SortedMap<String, Double> numbers = new TreeMap<>();
-        List<SortedMap<String, Measurement>> nodes = evaluators.run(step.number(), policies);
+        add(numbers, step, evaluators.run(step.number(), policies));
+        Validation.of(
+                        context,
+                        step.phase(),
+                        () -> folder.dataOfPhase(step.phase().name()))
+                .ifPresent(validation -> {
+                    context.describe(step.stage("evaluate loss"));
+                    ValidationStage stage =
+                            new ValidationStage(context, policies, step.phase().reference());
+                    add(numbers, step, step.isLastOfPhase() ? validation.atEnd(stage) : validation.during(stage));
+                });
         previews.after(step, policies);
-        put(numbers, EVAL, Measurement.mean(trained(step, nodes)));
-        List<String> names = List.copyOf(recipe.allNodes().keySet());
-        for (int node = 0; node < names.size() && names.size() > 1; node++) {
-            put(numbers, NODE + names.get(node) + "/" + EVAL, nodes.get(node));
-        }
         numbers.put("time/evaluate", (System.nanoTime() - start) / NANOS);
         return numbers;
     }
 
+    private void add(SortedMap<String, Double> numbers, Step step, List<SortedMap<String, Measurement>> nodes) {
+        put(numbers, EVAL, Measurement.mean(trained(step, nodes)));
+        List<String> names = context.names();
+        for (int node = 0; node < names.size() && names.size() > 1; node++) {
+            put(numbers, NODE + names.get(node) + "/" + EVAL, nodes.get(node));
+        }
+    }
+
     /** Of the nodes that train in the step; of all if none does. */
     private <T> List<T> trained(Step step, List<T> ofNodes) {
-        List<NodeRecipe> nodes = List.copyOf(recipe.allNodes().values());
+        List<NodeRecipe> nodes = context.nodeRecipes();
         List<T> trained = IntStream.range(0, nodes.size())
                 .filter(node -> nodes.get(node).trains(step.phase()))
                 .mapToObj(ofNodes::get)

@@ -35,6 +35,7 @@ import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.spark.StageClock;
+import org.waggle.driver.stage.GradientStage;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.track.Trackers;
@@ -167,6 +168,7 @@ final class RunJournal implements Journal {
         sums.maxima().forEach(numbers::putIfAbsent);
         timing(step, numbers, experience);
         numbers.put("completions/count", completions(experience));
+        numbers.put(GradientStage.TOKENS, StepMetrics.tokensSoFar(lines, sums));
         numbers.putAll(memory.resident());
         StepMetrics.addLogged(experience.batch(), numbers);
         consumed(step, experience);

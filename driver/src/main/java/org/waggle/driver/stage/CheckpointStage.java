@@ -83,6 +83,11 @@ public final class CheckpointStage {
                         weights.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
     }
 
+    /** Returns where a checkpoint keeps the reference policy of the model in one of its folders. */
+    public static Path referenceOf(Path model) {
+        return model.suffix(REFERENCE);
+    }
+
     /** The same policies with the reference that {@link #save} wrote. */
     public Policies withReference(Path folder, Policies policies) {
         return policies.withReference(Optional.of(initialStage.reference(sources(folder, REFERENCE))));

@@ -148,6 +148,8 @@ public final class EvaluationStage {
     /** Which evaluators take fewer problems than they might, for a person to read; empty if none does. */
     public static String fewer(Recipe recipe) {
         String fewer = recipe.evaluators().entrySet().stream()
+                // The largest number asks for all.
+                .filter(entry -> entry.getValue().problems() < Integer.MAX_VALUE)
                 .filter(entry ->
                         recipe.problems(entry.getValue()) < entry.getValue().problems())
                 .map(entry -> "%s evaluates on %,d of at most %,d problems"

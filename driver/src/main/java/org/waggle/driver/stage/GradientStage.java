@@ -40,6 +40,9 @@ import scala.Tuple2;
  * them and added in the order of the lanes. A reduce-scatter by Spark's shuffle (BigDL, Dai et al., SoCC 2019).
  */
 public final class GradientStage {
+    /** Names the sum of the prompt and completion tokens that were trained on. It has no weight, and so no mean. */
+    public static final String TOKENS = "num_tokens";
+
     private final RunContext context;
 
     /** The stage of a run. */
@@ -77,8 +80,7 @@ public final class GradientStage {
         return new LaneWork(
                 List.copyOf(workers),
                 PolicyGather.of(context, policies),
-                PolicyGather.ofReference(context, policies),
-                reference instanceof ReferenceRecipe.Base,
+                LaneReference.of(context, policies, reference),
                 context.cut(),
                 context.engine().gradientTransport(),
                 context.holding(),
@@ -141,8 +143,7 @@ public final class GradientStage {
     private record LaneWork(
             List<GradientWorker> workers,
             PolicyGather policy,
-            PolicyGather reference,
-            boolean comparesWithBase,
+            LaneReference reference,
             ShardCut cut,
             GradientTransport transport,
             StateHolding holding,
@@ -159,14 +160,7 @@ public final class GradientStage {
             return policy.use(
                     node,
                     weights.get(0),
-                    open -> withReference(node, weights, other -> compute(node, lane, items, open, other)));
-        }
-
-        private <R> R withReference(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
-            if (weights.size() > 1) {
-                return reference.use(node, weights.get(1), other -> work.apply(other.policy()));
-            }
-            return comparesWithBase ? reference.useBase(node, base -> work.apply(base.policy())) : work.apply(null);
+                    open -> reference.use(node, weights, other -> compute(node, lane, items, open, other)));
         }
 
         private Iterator<Tuple2<Integer, GradientShard>> compute(
@@ -175,6 +169,10 @@ public final class GradientStage {
             // The shards are views of it, which the shuffle writes one after the other, or carries tickets for.
             TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> release(gradient, task));
             WeightedSums sums = workers.get(node).run(items, gradient, other);
+            sums.add(
+                    TOKENS,
+                    items.stream().mapToDouble(TrainingItem::totalLength).sum(),
+                    0);
             return cut.shardsOf(node)
                     .map(shard -> new Tuple2<>(shard, handover.leave(shard, part(lane, shard, gradient, sums))))
                     .iterator();

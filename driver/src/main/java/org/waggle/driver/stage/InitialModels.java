@@ -1,13 +1,16 @@
 package org.waggle.driver.stage;
 
 import java.util.List;
+import java.util.function.Function;
 import org.apache.spark.broadcast.Broadcast;
+import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Group;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.files.HubShipping;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.gradient.InitialLogProbs;
@@ -24,7 +27,8 @@ import org.waggle.executor.policy.TokenizerCache;
  * @param run unique for each start of a driver
  * @param engine precision, threads and micro-batch size
  */
-record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe engine) implements RolloutStage.Notes {
+record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe engine)
+        implements RolloutStage.Notes, LaneReference {
     /**
      * Sends the models' descriptions to the executors.
      *
@@ -46,11 +50,21 @@ record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe eng
 
     @Override
     public List<Group> of(Policy policy, List<Group> groups) {
-        int node = groups.get(0).id().node();
+        return use(
+                groups.get(0).id().node(),
+                model -> new InitialLogProbs(model, engine.microBatchTokens()).addedTo(groups));
+    }
+
+    @Override
+    public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
+        return use(node, work::apply);
+    }
+
+    private <R> R use(int node, Function<Policy, R> work) {
         return PolicyCache.shared()
                 .use(
                         new PolicyKey(run, "initial", node, 0, true),
                         () -> models.value().get(node).open(ComputeSettings.of(engine, TaskGpus.ofTask())),
-                        initial -> new InitialLogProbs(initial.policy(), engine.microBatchTokens()).addedTo(groups));
+                        initial -> work.apply(initial.policy()));
     }
 }

@@ -33,6 +33,7 @@ import org.waggle.common.recipe.ReferenceRecipe.None;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.common.recipe.ScheduledRecipe;
+import org.waggle.common.recipe.ValidationRecipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Reward;
@@ -107,6 +108,7 @@ class ContradictionsTest {
                         new EpisodeRecipe(10, 0, 256, 2048),
                         rewards,
                         Map.of("held-out", new PassAtK(10, 1, List.of(1), channel, 1, SAMPLING)),
+                        new ValidationRecipe(ValidationRecipe.Scope.NEVER, 0, 0, 8, ValidationRecipe.Average.EXAMPLES),
                         new EngineRecipe(
                                 1,
                                 1,

@@ -23,6 +23,13 @@ class ProgressTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Instant now = Instant.EPOCH;
 
+@Test void aLineShowsTheLatestValidation() {
+MetricsLine validated = line(1, Map.of("eval/loss", 0.5124, "eval/rewards/accuracies", 0.75));
+StepView view = new StepView(line(2, Map.of("loss", 0.4)), 40, Optional.empty(), Optional.of(validated), Optional.empty());
+
+assertThat(view.text()).endsWith("loss 0.400  eval loss 0.512, accuracy 0.75");
+}
+
     @Test
     void aLogLineHasAllFacts() {
         assertThat(view(12, NUMBERS).text())
@@ -31,7 +38,8 @@ class ProgressTest {
 
     @Test
     void withoutRewardTheLossIsShown() {
-        StepView view = new StepView(line(1, Map.of("loss", 2.3456)), 40, Optional.empty(), Optional.empty());
+        StepView view =
+                new StepView(line(1, Map.of("loss", 2.3456)), 40, Optional.empty(), Optional.empty(), Optional.empty());
 
         assertThat(view.text()).isEqualTo("step 1/40 grpo  loss 2.346");
     }
@@ -263,6 +271,7 @@ class ProgressTest {
                 line(step, numbers),
                 40,
                 Optional.of(new Accuracy("held-out", 0.83, 0)),
+                Optional.empty(),
                 Optional.of(Duration.ofSeconds(80)));
     }
 

@@ -10,8 +10,14 @@ import java.util.stream.Stream;
  * @param entropy entropy of that softmax in nats, [N]; 0 of a judge
  * @param values what is said of the text before each token, [values][N]
  * @param means of each token's Gaussian, [N][dimensions], for a closed-form KL divergence; empty for text
+ * @param top1 1 where no token is more likely, else 0, [N]; empty if the policy has no vocabulary to rank
  */
-public record TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means) {
+public record TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means, float[] top1) {
+    /** Scores without top-1 flags. */
+    public TokenScores(float[] logp, float[] entropy, float[][] values, float[][] means) {
+        this(logp, entropy, values, means, new float[0]);
+    }
+
     /** The scores of text. */
     public TokenScores(float[] logp, float[] entropy, float[][] values) {
         this(logp, entropy, values, new float[0][]);

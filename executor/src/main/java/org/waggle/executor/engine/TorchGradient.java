@@ -77,7 +77,9 @@ final class TorchGradient implements GradientAccumulator {
     }
 
     private PtNDArray derivatives(PtNDManager scope, TokenDerivatives derivatives, TokenBatch batch) {
-        List<float[]> rows = new ArrayList<>(List.of(derivatives.logp(), derivatives.entropy()));
+        // The top-1 flags have no derivative.
+        List<float[]> rows =
+                new ArrayList<>(List.of(derivatives.logp(), derivatives.entropy(), new float[batch.scored()]));
         rows.addAll(List.of(derivatives.values()));
         PtNDArray tensor = policy.scores(scope, batch);
         FloatBuffer values = Tensors.floats(tensor);

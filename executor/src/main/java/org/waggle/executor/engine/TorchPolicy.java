@@ -217,22 +217,26 @@ abstract class TorchPolicy implements Policy {
         });
     }
 
-    /** Allocates a batch's log-probabilities, entropies, values and any hidden states, [2 + values + hidden, N]. */
+    /**
+     * Allocates a batch's log-probabilities, entropies, top-1 flags, values and any hidden states, [3 + values +
+     * hidden, N].
+     */
     PtNDArray scores(PtNDManager scope, TokenBatch batch) {
         int hidden = batch.returnsHiddenStates() ? shape().hidden() : 0;
-        return Tensors.empty(scope, DataType.FLOAT32, 2 + shape().values() + hidden, batch.scored());
+        return Tensors.empty(scope, DataType.FLOAT32, 3 + shape().values() + hidden, batch.scored());
     }
 
     static TokenScores scores(PtNDArray out) {
         int scored = (int) out.getShape().get(1);
         float[] logp = new float[scored];
         float[] entropy = new float[scored];
-        float[][] values = new float[(int) out.getShape().get(0) - 2][scored];
-        FloatBuffer all = Tensors.floats(out).get(logp).get(entropy);
+        float[] top1 = new float[scored];
+        float[][] values = new float[(int) out.getShape().get(0) - 3][scored];
+        FloatBuffer all = Tensors.floats(out).get(logp).get(entropy).get(top1);
         for (float[] value : values) {
             all.get(value);
         }
-        return new TokenScores(logp, entropy, values);
+        return new TokenScores(logp, entropy, values, new float[0][], top1);
     }
 
     /** Returns the tensor on the policy's device. */

@@ -2,6 +2,7 @@ package org.waggle.executor.gradient;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.TrainingItem;
@@ -12,6 +13,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.guard.Guarded;
 
@@ -40,7 +42,9 @@ public record GradientWorker(
         /** The sampler recorded them: the policy changes between the updates of its rollout. */
         RECORDED,
         /** The trainer's own: this is the only update of its rollout, so every ratio is exactly 1. */
-        ON_POLICY
+        ON_POLICY,
+        /** None: the texts were given, not sampled. Ratios are 1, and the token accuracy is reported. */
+        SUPERVISED
     }
 
     /**
@@ -50,23 +54,42 @@ public record GradientWorker(
      * @return what to report, {@code loss} among it
      */
     public WeightedSums run(List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference) {
+        return run(items, gradient.policy(), reference, (tokens, loss) -> gradient.add(tokens, temperature, loss));
+    }
+
+    /** Returns what {@link #run} would report, from a forward pass alone. */
+    public WeightedSums evaluate(List<TrainingItem> items, Policy policy, @Nullable Policy reference) {
+        return run(items, policy, reference, (tokens, loss) -> loss.at(policy.score(tokens, temperature)));
+    }
+
+    private WeightedSums run(
+            List<TrainingItem> items,
+            Policy policy,
+            @Nullable Policy reference,
+            BiConsumer<TokenBatch, TokenLoss> pass) {
         WeightedSums sums = new WeightedSums();
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, gradient.policy()::cost).cut(items)) {
+        WeightedSums predictions = new WeightedSums();
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cut(items)) {
             MicroBatch batch = objective.component().readsHiddenStates()
-                    ? MicroBatch.withHiddenStates(micro, gradient.policy().shape())
+                    ? MicroBatch.withHiddenStates(micro, policy.shape())
                     : new MicroBatch(micro, objective.component().values());
             TokenBatch tokens = batch.tokens();
             TokenScores compared = reference == null || !objective.component().usesReference()
                     ? null
                     : reference.score(tokens.with(batch.source(microBatchTokens, NO_MEANS)), temperature);
             TokenBatch.Source source = batch.source(microBatchTokens, compared == null ? NO_MEANS : compared.means());
-            gradient.add(tokens.with(source), temperature, scores -> {
-                float[] old = ratios == Ratios.ON_POLICY ? scores.logp() : batch.oldLogp(scores.logp());
+            pass.accept(tokens.with(source), scores -> {
+                if (ratios == Ratios.SUPERVISED && objective.component().trainsWriter() && scores.top1().length > 0) {
+                    batch.reportPredictions(scores, objective.component().comparesPairs(), predictions);
+                }
+                float[] old = ratios == Ratios.RECORDED ? batch.oldLogp(scores.logp()) : scores.logp();
                 float[] ref = compared == null ? scores.logp() : compared.logp();
                 return batch.derivatives(
                         losses(batch.items(scores, old, ref, (row, logp) -> advantage(row, logp, sums)), sums));
             });
         }
+        // An objective may report the entropy itself.
+        predictions.sums().forEach(sums.sums()::putIfAbsent);
         return sums;
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.data.WeightedSums;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.engine.ModelShape;
@@ -123,6 +124,29 @@ final class MicroBatch {
             cut.add(new ItemScores(item, arrays));
         }
         return cut;
+    }
+
+    /** Adds the token accuracy and the entropy of trained tokens. As in TRL, a pair's accuracy is its chosen side's. */
+    void reportPredictions(TokenScores scores, boolean arePairs, WeightedSums sums) {
+        int at = 0;
+        for (TrainingItem item : items) {
+            for (int side = 0; side < item.sequences().size(); side++) {
+                TrainingSequence sequence = item.sequences().get(side);
+                sums.add("entropy", trainedSum(scores.entropy(), at, sequence), sequence.trainedTokens());
+                if (side == 0 || !arePairs) {
+                    sums.add("mean_token_accuracy", trainedSum(scores.top1(), at, sequence), sequence.trainedTokens());
+                }
+                at += places(sequence);
+            }
+        }
+    }
+
+    private static double trainedSum(float[] row, int from, TrainingSequence sequence) {
+        double sum = 0;
+        for (int token = 0; token < sequence.tokens().length; token++) {
+            sum += sequence.trained()[token] ? row[from + token] : 0;
+        }
+        return sum;
     }
 
     private float[][] values(TokenScores scores, int from, int to) {

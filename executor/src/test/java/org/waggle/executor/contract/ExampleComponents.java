@@ -35,6 +35,7 @@ import org.waggle.executor.composer.Shaping;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.episode.JavaEnvironment;
+import org.waggle.executor.evaluator.AllRewards;
 import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
 import org.waggle.executor.evaluator.ContaminationAudit;
@@ -281,6 +282,7 @@ final class ExampleComponents {
                     4, 4, List.of(1, 2), 0.5, Examples.CHANNEL, Examples.CHANNEL, 1, "[0-9]+", Examples.SAMPLING),
             new RewardAccuracy(4, 4, Examples.CHANNEL, Examples.CHANNEL, Examples.SAMPLING),
             new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING),
+            new AllRewards(4, 4, Map.of(Examples.CHANNEL, 1.0), Examples.SAMPLING),
             new Drift(new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING)),
             new ContaminationAudit(4, 0.6, Examples.CHANNEL, 1, 8, List.of()),
             new PassAtK(4, 4, List.of(1, 2, 4), Examples.CHANNEL, 1, Examples.SAMPLING),

@@ -1,0 +1,70 @@
+package org.waggle.common.recipe;
+
+import java.io.Serializable;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.failure.Check;
+
+/** Which phases compute their loss on held-out examples, and how. */
+@Doc("The validation loss of sft, pairs and labelled phases, logged as eval/loss at each evaluation.")
+public record ValidationRecipe(
+        @Default("datasets")
+        @Doc("When to compute it: for datasets and tables, always (also for generated tasks), or never.")
+        Scope loss,
+
+        @Later @Default("512") @Doc("Number of held-out examples to evaluate, from the start of the set; 0 for all.")
+        int examples,
+
+        @Later
+        @Default("0")
+        @Doc(
+                "Number of a dataset's held-out examples to evaluate at the end of a phase; 0 for all. If that is more than examples, the result is logged as eval/final/loss.")
+        int finalExamples,
+
+        @Later
+        @Default("8")
+        @Doc(
+                "Examples per batch. As in transformers, the loss is the mean of the batches' losses, weighted by their sizes.")
+        int batchSize,
+
+        @Later
+        @Default("examples")
+        @Doc("How the other metrics are averaged: over all examples or their tokens, or over batches, as in TRL.")
+        Average average)
+        implements Serializable {
+
+    /** The tasks that have a validation loss. */
+    public enum Scope {
+        DATASETS,
+        ALWAYS,
+        NEVER
+    }
+
+    /** What has equal weight in a metric other than the loss. */
+    public enum Average {
+        EXAMPLES,
+        BATCHES
+    }
+
+    /** Validates the ranges. */
+    public ValidationRecipe {
+        Check.that(examples >= 0, "examples", examples, "must be >= 0");
+        Check.that(
+                examples > 0 || loss != Scope.ALWAYS,
+                "examples",
+                examples,
+                "must be >= 1 with loss: always, because a generated task may never end");
+        Check.that(finalExamples >= 0, "final-examples", finalExamples, "must be >= 0");
+        Check.that(batchSize >= 1, "batch-size", batchSize, "must be >= 1");
+    }
+
+    /** Returns how many of the held-out examples each evaluation uses. */
+    public long examplesOf(long heldOut) {
+        return examples == 0 ? heldOut : Math.min(examples, heldOut);
+    }
+
+    /** Returns how many of a dataset's held-out examples the end of a phase uses. */
+    public long finalExamplesOf(long heldOut) {
+        return finalExamples == 0 ? heldOut : Math.min(finalExamples, heldOut);
+    }
+}

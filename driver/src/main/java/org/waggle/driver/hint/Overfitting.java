@@ -1,0 +1,33 @@
+package org.waggle.driver.hint;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.driver.metrics.NumberText;
+
+/**
+ * The two latest validation losses are above the phase's lowest, while the training loss has fallen since then.
+ *
+ * @param rise the fraction of the lowest loss by which both must exceed it
+ */
+record Overfitting(double rise) implements Hint {
+    @Override
+    public Optional<String> seenIn(Recent recent) {
+        List<Recent.Validated> all = recent.validations();
+        if (all.size() < 3) {
+            return Optional.empty();
+        }
+        Recent.Validated lowest = Collections.min(all, Comparator.comparingDouble(Recent.Validated::loss));
+        Recent.Validated last = all.get(all.size() - 1);
+        boolean hasRisen =
+                Math.min(last.loss(), all.get(all.size() - 2).loss()) - lowest.loss() > rise * Math.abs(lowest.loss());
+        if (!hasRisen || last.trainingLoss() >= lowest.trainingLoss()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the validation loss has risen from %s at step %d to %s while the training loss fell: the model is overfitting; train for fewer steps, add data, or keep the best checkpoint with checkpoints.best: loss"
+                        .formatted(
+                                NumberText.fixed(lowest.loss(), 3), lowest.step(), NumberText.fixed(last.loss(), 3)));
+    }
+}

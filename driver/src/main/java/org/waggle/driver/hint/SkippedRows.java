@@ -1,0 +1,15 @@
+package org.waggle.driver.hint;
+
+import java.util.Optional;
+
+/** The validation loss leaves out held-out rows that the phase could not train on. */
+record SkippedRows() implements Hint {
+    @Override
+    public Optional<String> seenIn(Recent recent) {
+        return recent.skipped() == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "the validation loss skips %.0f of the held-out rows: they lack a completion, pair or valid label, are labelled as bad, or exceed the model's context length"
+                                .formatted(recent.skipped()));
+    }
+}

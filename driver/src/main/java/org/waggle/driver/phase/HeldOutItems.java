@@ -1,0 +1,84 @@
+package org.waggle.driver.phase;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.data.TrainingItem;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.stage.ValidationStage;
+import org.waggle.executor.gradient.ItemMaker;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOutView;
+import org.waggle.executor.task.Labels;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.Prompts;
+
+/**
+ * Makes a phase's items from held-out problems. A dataset's held-out rows need only a prompt, which is enough for
+ * evaluators, so those that the phase could not train on are skipped.
+ *
+ * @param task an opened task
+ */
+record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationStage.Items {
+    /** Fixed, so that all runs and steps are compared on the same completions and diffusion noise. */
+    private static final Seed SEED = new Seed(0).at("validation");
+
+    @Override
+    public List<TrainingItem> between(ModelSpec model, long from, long to) {
+        ItemMaker maker = phase.items(task.with(new HeldOutView(task.component())), SEED, model.shape());
+        Prompts prompts = TokenizerCache.prompts(model);
+        List<Optional<TrainingItem>> items = task.askEach(
+                LongStream.range(from, to).boxed().toList(),
+                index -> "held-out problem " + index,
+                (any, index) ->
+                        ifUsable(index, () -> maker.item(prompts, new GroupId(1, 0, (int) (index - from)), index)));
+        return items.stream().flatMap(Optional::stream).toList();
+    }
+
+    private Optional<TrainingItem> ifUsable(long index, Supplier<TrainingItem> item) {
+        if (!(DerivedTask.source(task.component()) instanceof SnapshotTask rows)) {
+            return Optional.of(item.get());
+        }
+        // Outside the try block: a file that cannot be read is an error.
+        Problem row = rows.problem(SEED, Split.HELD_OUT, index);
+        try {
+            return task.askPatiently("held-out problem " + index, any -> hasTarget(rows.settings(), row))
+                    ? Optional.of(item.get())
+                    : Optional.empty();
+        } catch (RunException e) {
+            if (e.kind() != FailureKind.INPUT) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private boolean hasTarget(RowTask settings, Problem row) {
+        Set<TrainingSignal> signals = task.component() instanceof DerivedTask derived && !derived.keepsColumns()
+                ? Set.of(derived.signal())
+                : phase.signals();
+        if (signals.contains(TrainingSignal.PREFERENCES)) {
+            return row.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED));
+        }
+        String label = settings.hasLabels() ? row.extra().get(RowTask.LABEL) : null;
+        if (label != null && signals.contains(TrainingSignal.DEMONSTRATIONS) && Labels.isNegative(label)) {
+            return false;
+        }
+        return row.extra().containsKey(RowTask.COMPLETION)
+                || (!settings.columns().containsKey(RowTask.COMPLETION)
+                        && !row.answer().isBlank());
+    }
+}

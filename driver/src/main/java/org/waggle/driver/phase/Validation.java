@@ -1,0 +1,140 @@
+package org.waggle.driver.phase;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.data.Split;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.recipe.ValidationRecipe;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.snapshot.SnapshotTask;
+import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.stage.ValidationStage;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * The validation loss of one phase: its objective on the held-out split of the task that it trains on.
+ *
+ * @param task that task, opened; the same for all nodes
+ */
+public record Validation(RunContext context, TextPhase phase, Task task) {
+    /** Prefix of the metrics over {@code validation.final-examples}. */
+    private static final String FINAL = "final/";
+
+    /**
+     * Returns a phase's validation; empty if it has none.
+     *
+     * @param ownData the folder with the snapshot of the phase's own task, if it has one; written if it is missing
+     */
+    public static Optional<Validation> of(RunContext context, PhaseRecipe phase, Supplier<Path> ownData) {
+        Recipe recipe = context.recipe();
+        if (!(phase instanceof TextPhase text) || !applies(recipe, text)) {
+            return Optional.empty();
+        }
+        Task task = phase.hasOwnTask()
+                ? Datasets.opened(
+                        context.spark(),
+                        phase.task(),
+                        context.specs().get(0),
+                        Needs.of(recipe, phase),
+                        ownData.get(),
+                        told -> {})
+                : recipe.task();
+        return Optional.of(new Validation(context, text, task));
+    }
+
+    /** An environment's expert would have to play the held-out episodes again at every evaluation. */
+    private static boolean applies(Recipe recipe, TextPhase phase) {
+        Task task = phase.hasOwnTask() ? phase.task() : recipe.task();
+        boolean isWanted = switch (recipe.validation().loss()) {
+            case DATASETS -> isDataset(task);
+            case ALWAYS -> true;
+            case NEVER -> false;
+        };
+        boolean imitatesExpert = phase instanceof Supervised && recipe.hasEnvironment() && !phase.hasOwnTask();
+        return isWanted && !imitatesExpert && task.size(Split.HELD_OUT) > 0;
+    }
+
+    private static boolean isDataset(Task task) {
+        Task source = DerivedTask.source(task);
+        return source instanceof RowTask || source instanceof SnapshotTask;
+    }
+
+    /** See {@link PhaseRecipe#validationMetrics}. */
+    static Set<String> metrics(Recipe recipe, TextPhase phase) {
+        if (!applies(recipe, phase)) {
+            return Set.of();
+        }
+        Objective objective = phase.objective();
+        Set<String> names = new TreeSet<>(List.of("loss"));
+        if (objective.trainsWriter()) {
+            names.addAll(List.of("entropy", "mean_token_accuracy"));
+        }
+        if (objective.comparesPairs()) {
+            names.addAll(List.of("rewards/accuracies", "rewards/margins", "rewards/chosen", "rewards/rejected"));
+        }
+        if (objective.comparesPairs() && objective.trainsWriter()) {
+            names.addAll(List.of("logps/chosen", "logps/rejected"));
+        }
+        if (phase.signals().contains(TrainingSignal.LABELS)) {
+            names.add("labels/accuracy");
+        }
+        return names;
+    }
+
+    /** Returns a hint if evaluations use only some of an opened recipe's held-out rows; otherwise an empty text. */
+    public static String hint(Recipe recipe) {
+        if (!isDataset(recipe.task())
+                || recipe.phases().stream()
+                        .allMatch(phase -> phase.hasOwnTask()
+                                || phase.validationMetrics(recipe).isEmpty())) {
+            return "";
+        }
+        long rows = recipe.task().size(Split.HELD_OUT);
+        long each = recipe.validation().examplesOf(rows);
+        return each == rows
+                ? ""
+                : "the validation loss uses %,d of the %,d held-out rows (validation.examples), and %,d after the last step (validation.final-examples)"
+                        .formatted(
+                                each, rows, Math.max(each, recipe.validation().finalExamplesOf(rows)));
+    }
+
+    /** Returns the metrics of an evaluation within the phase, [nodes]. */
+    public List<SortedMap<String, Measurement>> during(ValidationStage stage) {
+        return run(stage, context.recipe().validation().examplesOf(task.size(Split.HELD_OUT)));
+    }
+
+    /** As {@link #during}, with the {@code final/} metrics if they cover more rows. */
+    public List<SortedMap<String, Measurement>> atEnd(ValidationStage stage) {
+        List<SortedMap<String, Measurement>> nodes = during(stage);
+        ValidationRecipe settings = context.recipe().validation();
+        long rows = task.size(Split.HELD_OUT);
+        if (isDataset(task) && settings.finalExamplesOf(rows) > settings.examplesOf(rows)) {
+            List<SortedMap<String, Measurement>> all = run(stage, settings.finalExamplesOf(rows));
+            for (int node = 0; node < nodes.size(); node++) {
+                SortedMap<String, Measurement> own = nodes.get(node);
+                all.get(node).forEach((name, value) -> own.put(FINAL + name, value));
+            }
+        }
+        return nodes;
+    }
+
+    private List<SortedMap<String, Measurement>> run(ValidationStage stage, long examples) {
+        return stage.run(
+                context.guarded("objective", phase.objective(), phase),
+                new HeldOutItems(phase, Guarded.of(task, context.engine().componentTimeoutSeconds())),
+                examples);
+    }
+}

@@ -1,0 +1,36 @@
+package org.waggle.driver.stage;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.driver.state.Policies;
+import org.waggle.driver.state.WeightShard;
+import org.waggle.executor.engine.Policy;
+
+/** Opens, inside a lane, the reference policy that an objective compares with. */
+interface LaneReference extends Serializable {
+    /**
+     * Calls {@code work} with a node's reference policy, or with null if there is none.
+     *
+     * @param weights the lane's shards of {@link Policies#withReferenceWeights}
+     */
+    <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work);
+
+    /** Returns the reference that is part of the training state, or the adapter's base. */
+    static LaneReference of(RunContext context, Policies policies, ReferenceRecipe recipe) {
+        return new Gathered(PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base);
+    }
+
+    /** See {@link #of}. */
+    record Gathered(PolicyGather reference, boolean isBase) implements LaneReference {
+        @Override
+        public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
+            if (weights.size() > 1) {
+                return reference.use(node, weights.get(1), other -> work.apply(other.policy()));
+            }
+            return isBase ? reference.useBase(node, base -> work.apply(base.policy())) : work.apply(null);
+        }
+    }
+}
