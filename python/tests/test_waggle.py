@@ -41,18 +41,12 @@ def short(phase: bool = True) -> dict[str, Any]:
     return {key: value for key, value in SHORT.items() if phase or not key.startswith("phases")}
 
 
-def test_an_eval_dataset_that_no_reward_scores_gets_a_warning(sums: DataFrame, tmp_path: Path, recwarn: Any) -> None:
+def test_an_eval_dataset_has_a_validation_loss_at_each_evaluation(sums: DataFrame, tmp_path: Path) -> None:
     training, held_out = sums.where("answer != '3'"), sums.where("answer = '3'")
-    trainer = waggle.Sft(model=SMALL, steps=1, batch_size=8)
 
-    with pytest.warns(UserWarning, match="eval_dataset is not evaluated"):
-        unscored = trainer.fit(training, tmp_path / "a", eval_dataset=held_out)
-    trainer.setParams(reward="exact-match", settings=short(phase=False))
-    scored = trainer.fit(training, tmp_path / "b", eval_dataset=held_out)
+    model = waggle.Sft(model=SMALL, steps=3, batch_size=8, eval_steps=2).fit(training, tmp_path / "a", eval_dataset=held_out)
 
-    assert not any(name.startswith("eval/held-out") for name in unscored.metrics.columns)
-    assert any(name.startswith("eval/held-out") for name in scored.metrics.columns)
-    assert not any("eval_dataset" in str(warning.message) for warning in recwarn)
+    assert sorted(row.step for row in model.metrics.where("`eval/loss` > 0").collect()) == [2, 3]
 
 
 def test_a_run_goes_on_from_the_model_of_another(sums: DataFrame, model: waggle.Model, tmp_path: Path, capfd: Any) -> None:

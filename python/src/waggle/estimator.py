@@ -10,11 +10,10 @@ import os
 import tempfile
 import threading
 import uuid
-import warnings
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import Any, TypeVar, cast, overload
+from typing import Any, NamedTuple, TypeVar, cast, overload
 
 from pyspark.ml import Estimator
 from pyspark.ml.param import Param
@@ -24,7 +23,7 @@ from pyspark.sql import DataFrame, SparkSession
 from waggle import _environments, _functions, _peft, _rewards, _trl
 from waggle._environments import Environment, with_prompts
 from waggle._images import image_column
-from waggle._jvm import java, translated
+from waggle._jvm import JavaObject, java, translated
 from waggle._overrides import override, overrides
 from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, alias, located, param, plain
 from waggle._saving import ParamsReader, ParamsWriter
@@ -49,6 +48,13 @@ _PHASE_KEYS = {"steps": "steps", "problems": "problems", "batch_size": "batch-si
 
 # The recipe keys that may name a file or folder.
 _PATH_KEYS = {"path", "file", "held-out", "benchmarks"}
+
+
+class _Job(NamedTuple):
+    spark: SparkSession
+    training: JavaObject  # A TableTraining.
+    table: DataFrame | None
+    needs_no_prompts: bool
 
 
 class RecipeSettings(dict[str, Any]):
@@ -222,7 +228,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
                 number appended if it already holds a run.
             params: Params that override the trainer's; a list of them returns a list of models. As elsewhere in
                 Spark ML, they may be the second argument.
-            eval_dataset: Held-out data, which is evaluated with the rewards. By default 5 % of the table are held out.
+            eval_dataset: Held-out data, for the validation loss and the rewards. By default 5 % of the table are held out.
         """
         table = dataset if table is None else table
         if isinstance(run, dict | list | tuple):
@@ -233,16 +239,21 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
         return self.copy(params)._fit(table, run, eval_dataset)
 
     def _fit(self, dataset: object, run: PathLike | None = None, held_out: object = None) -> Model:
+        with self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts):
+            start = (
+                functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
+            )
+            model = train(spark, job.run(), start).setParams(outputCol=self._values().get("outputCol"))
+        model._needs_no_prompts = needs_no_prompts
+        return model
+
+    @contextmanager
+    def _job(self, dataset: object, run: PathLike | None, held_out: object) -> Iterator[_Job]:
+        """Describes the training to the JVM. Its views and pickled code last until the block ends."""
         values = self._values()
         environment = Environment.taken_from(values)
-        is_given = held_out is not None
         dataset, held_out = _with_splits(dataset, held_out, values)
-        if is_given and not environment and not _evaluates(values):
-            warnings.warn(
-                "eval_dataset is not evaluated: Waggle computes no validation loss (set reward to score its completions)",
-                stacklevel=3,
-            )
-        base, prompts, output = (values.pop(name, None) for name in ("output_dir", "inputCol", "outputCol"))
+        base, prompts, _ = (values.pop(name, None) for name in ("output_dir", "inputCol", "outputCol"))
         needs_no_prompts = dataset is None and environment.has_problems
         table = None if needs_no_prompts or isinstance(dataset, str | os.PathLike) else data_frame(dataset, exact=True)
         if table is not None and prompts is None and environment.environment_factory is not None:
@@ -261,12 +272,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             if table is not None and prompts is not None and (images := image_column(table, values.get("base_model"))):
                 task.append(override("table", "task.columns.completion", images))
             job = training("{}", [*task, *overrides(spark, self.name, values, environment, Path(scratch))], folder)
-            start = (
-                functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
-            )
-            model = train(spark, folder, start).setParams(outputCol=output)
-        model._needs_no_prompts = needs_no_prompts
-        return model
+            yield _Job(spark, job, table, needs_no_prompts)
 
     def save(self, path: PathLike) -> None:
         """Saves the trainer's Params, including its reward functions, tools and environment."""
@@ -310,12 +316,6 @@ def _with_splits(dataset: Any, held_out: object, values: Mapping[str, Any]) -> t
     is_set = held_out is not None or any(path.startswith("task.held-out") for path in values.get("recipe_settings", {}))
     train_split, held_out_split = splits(dataset, hold_out=not is_set)
     return train_split, held_out if is_set else held_out_split
-
-
-def _evaluates(values: Mapping[str, Any]) -> bool:
-    """By default, a run has one evaluator for each reward."""
-    sections = {path.partition(".")[0] for path in values.get("recipe_settings", {})}
-    return bool(values.get("reward") or sections & {"rewards", "evaluators"})
 
 
 def _with_paths(spark: SparkSession, values: dict[str, Any]) -> dict[str, Any]:

@@ -11,6 +11,8 @@ public enum Choice {
     REWARD("the only reward"),
     /** A weight for each of {@code rewards}. */
     WEIGHTS("1 for each reward"),
+    /** The weights that training gives to {@code rewards}. */
+    TRAINED_WEIGHTS("the weights of the last phase's composer, else 1 for each reward"),
     /** How files are written. */
     FORMAT("inferred from the file extensions"),
     /** What is in which column. */

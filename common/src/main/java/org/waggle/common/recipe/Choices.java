@@ -32,6 +32,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             case MODEL -> only(names("models")).map(name -> text(name, key));
             case REWARD -> only(channels(key)).map(name -> text(name, key));
             case WEIGHTS -> Optional.of(weights(key));
+            case TRAINED_WEIGHTS -> trainedWeights().or(() -> Optional.of(weights(key)));
             case FORMAT -> path(key).map(path -> plain(aroundData().format(path), key));
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
@@ -101,6 +102,16 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         Map<String, YamlNode> weights = new LinkedHashMap<>();
         channels(key).forEach(name -> weights.put(name, plain(1, key)));
         return new YamlNode.Mapping(weights, place(key));
+    }
+
+    private Optional<YamlNode> trainedWeights() {
+        int phases = node("phases").orElse(null) instanceof YamlNode.Items all
+                ? all.items().size()
+                : 1;
+        String last = "phases[%d]".formatted(phases - 1);
+        return node(last + ".composer.weights")
+                .filter(weights -> names(last + ".rewards").isEmpty())
+                .map(YamlNode::copy);
     }
 
     /** Of files, of a table or of samples; nothing if none is named. */

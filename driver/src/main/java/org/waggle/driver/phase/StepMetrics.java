@@ -16,8 +16,8 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.episode.RepeatedResults;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.GradientStage;
 

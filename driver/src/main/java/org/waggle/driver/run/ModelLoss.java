@@ -62,8 +62,15 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
                 .findFirst()
                 .map(name -> new ModelLoss(
                         name,
-                        Optional.of(CheckpointStage.referenceOf(model)).filter(storage::exists),
-                        Optional.of(run.dataOfPhase(name)).filter(folder -> Datasets.areAt(storage, folder))));
+                        Optional.empty(),
+                        Optional.of(run.dataOfPhase(name)).filter(folder -> Datasets.areAt(storage, folder))))
+                .map(loss -> loss.withReferenceOf(storage, model));
+    }
+
+    /** Returns this loss against the reference policy that a checkpoint keeps beside a model's folder, if any. */
+    public ModelLoss withReferenceOf(Storage storage, Path model) {
+        return new ModelLoss(
+                phase, Optional.of(CheckpointStage.referenceOf(model)).filter(storage::exists), data);
     }
 
     /** Returns this loss on rows that are read anew, for a recipe that names other data than the run did. */

@@ -57,10 +57,10 @@ record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe eng
 
     @Override
     public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {
-        return use(node, work::apply);
+        return use(node, work);
     }
 
-    private <R> R use(int node, Function<Policy, R> work) {
+    private <R> R use(int node, Function<? super Policy, R> work) {
         return PolicyCache.shared()
                 .use(
                         new PolicyKey(run, "initial", node, 0, true),

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
@@ -90,6 +91,11 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
 
     /** Trains with a listener that sees each step. */
     public String fit(Dataset<Row> table, PrintStream out, StopSignal stop, StepListener listener) {
+        return onTable(table, job -> job.train(table.sparkSession(), out, stop, listener));
+    }
+
+    /** Calls {@code work} with this training, whose task is then the table. */
+    <R> R onTable(Dataset<Row> table, Function<TableTraining, R> work) {
         // Global, as the data are read in whichever session is active.
         String view = "waggle_" + UUID.randomUUID().toString().replace('-', '_');
         requireDistinctNames(table);
@@ -97,7 +103,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         try {
             List<String> all = new ArrayList<>(List.of("task.type=table", "task.name=global_temp." + view));
             all.addAll(overrides);
-            return new TableTraining(recipe, all, run).train(table.sparkSession(), out, stop, listener);
+            return work.apply(new TableTraining(recipe, all, run));
         } finally {
             table.sparkSession().catalog().dropGlobalTempView(view);
         }
@@ -128,10 +134,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         Path root = storage.qualified(run);
         RunFolder.refuseTaken(storage, root);
         ComponentRegistry components = components();
-        RunSurroundings around = new RunSurroundings(
-                storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
-        Recipe read = new RecipeReader(components, around)
-                .read(root.getName(), recipe, overrides, tried -> TrainingRun.tried(tried, storage));
+        Recipe read = read(context, components, root.getName());
         if (context.isLocal()) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
@@ -140,6 +143,15 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
                 .steeredBy(listener)
                 .run()
                 .summary();
+    }
+
+    /** Resolves and validates the recipe. */
+    Recipe read(JavaSparkContext context, ComponentRegistry components, String name) {
+        Storage storage = new Storage(context.hadoopConfiguration());
+        RunSurroundings around = new RunSurroundings(
+                storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
+        return new RecipeReader(components, around)
+                .read(name, recipe, overrides, tried -> TrainingRun.tried(tried, storage));
     }
 
     /** Resumes a run with its stored recipe and data, and returns the closing summary. */
@@ -184,7 +196,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return new MethodKeywords(components());
     }
 
-    private static ComponentRegistry components() {
+    static ComponentRegistry components() {
         return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
     }
 }

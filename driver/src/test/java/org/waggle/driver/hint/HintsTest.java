@@ -183,20 +183,28 @@ class HintsTest {
         assertThat(all).isEmpty();
     }
 
-    @Test void overfittingIsToldOnceAfterTwoRises() {
-assertThat(next(1, Map.of("loss", 3.0, "eval/loss", 2.0))).isEmpty();
-assertThat(next(2, Map.of("loss", 2.0, "eval/loss", 1.0))).isEmpty();
-assertThat(next(3, Map.of("loss", 1.5, "eval/loss", 1.1))).isEmpty();
-assertThat(next(4, Map.of("loss", 1.0, "eval/loss", 1.2))).singleElement().asString().startsWith("the validation loss has risen from 1.000 at step 2 to 1.200");
-IntStream.range(5, 50).forEach(step -> assertThat(next(step, Map.of("loss", 1.0))).isEmpty());
-assertThat(next(50, Map.of("loss", 0.5, "eval/loss", 1.3))).isEmpty();
-}
+    @Test
+    void overfittingIsToldOnceAfterTwoRises() {
+        assertThat(next(1, Map.of("loss", 3.0, "eval/loss", 2.0))).isEmpty();
+        assertThat(next(2, Map.of("loss", 2.0, "eval/loss", 1.0))).isEmpty();
+        assertThat(next(3, Map.of("loss", 1.5, "eval/loss", 1.1))).isEmpty();
+        assertThat(next(4, Map.of("loss", 1.0, "eval/loss", 1.2)))
+                .singleElement()
+                .asString()
+                .startsWith("the validation loss has risen from 1.000 at step 2 to 1.200");
+        IntStream.range(5, 50)
+                .forEach(step -> assertThat(next(step, Map.of("loss", 1.0))).isEmpty());
+        assertThat(next(50, Map.of("loss", 0.5, "eval/loss", 1.3))).isEmpty();
+    }
 
-@Test void lossesThatBothRiseAreNoOverfitting() {
-IntStream.rangeClosed(1, 4).forEach(step -> assertThat(next(step, Map.of("loss", 1.0 + step, "eval/loss", 1.0 + step))).isEmpty());
-}
+    @Test
+    void lossesThatBothRiseAreNoOverfitting() {
+        IntStream.rangeClosed(1, 4)
+                .forEach(step -> assertThat(next(step, Map.of("loss", 1.0 + step, "eval/loss", 1.0 + step)))
+                        .isEmpty());
+    }
 
-private List<String> next(int step, Map<String, Double> numbers) {
+    private List<String> next(int step, Map<String, Double> numbers) {
         return hints.next(new MetricsLine(step, "grpo", "policy", step, numbers, List.of()));
     }
 }

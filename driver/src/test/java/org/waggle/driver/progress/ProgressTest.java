@@ -23,12 +23,14 @@ class ProgressTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Instant now = Instant.EPOCH;
 
-@Test void aLineShowsTheLatestValidation() {
-MetricsLine validated = line(1, Map.of("eval/loss", 0.5124, "eval/rewards/accuracies", 0.75));
-StepView view = new StepView(line(2, Map.of("loss", 0.4)), 40, Optional.empty(), Optional.of(validated), Optional.empty());
+    @Test
+    void aLineShowsTheLatestValidation() {
+        MetricsLine validated = line(1, Map.of("eval/loss", 0.5124, "eval/rewards/accuracies", 0.75));
+        StepView view = new StepView(
+                line(2, Map.of("loss", 0.4)), 40, Optional.empty(), Optional.of(validated), Optional.empty());
 
-assertThat(view.text()).endsWith("loss 0.400  eval loss 0.512, accuracy 0.75");
-}
+        assertThat(view.text()).endsWith("loss 0.400  eval loss 0.512, accuracy 0.75");
+    }
 
     @Test
     void aLogLineHasAllFacts() {

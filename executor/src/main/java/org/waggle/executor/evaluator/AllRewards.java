@@ -33,7 +33,7 @@ public record AllRewards(
 
         @Default("4") @Doc("Completions per prompt.") int samples,
 
-        @Auto(Choice.WEIGHTS) @Doc("Weight of each reward channel in mean-score.")
+        @Auto(Choice.TRAINED_WEIGHTS) @Doc("Weight of each reward channel in mean-score.")
         Map<String, Double> weights,
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")

@@ -89,7 +89,7 @@ public record GradientWorker(
             });
         }
         // An objective may report the entropy itself.
-        predictions.sums().forEach(sums.sums()::putIfAbsent);
+        predictions.sums().forEach((name, sum) -> sums.sums().putIfAbsent(name, sum));
         return sums;
     }
 

@@ -38,7 +38,10 @@ class EvaluatorContractTest {
             Map<String, Double> measured = evaluator.measure(group);
             assertThat(measured).isNotEmpty().allSatisfy((name, value) -> {
                 assertThat(name).isNotBlank();
-                assertThat(value).isBetween(0.0, 1.0);
+                assertThat(value)
+                        .isBetween(
+                                0.0,
+                                name.endsWith("_length") ? evaluator.sampling().maxTokens() : 1.0);
             });
             assertThat(evaluator.metrics()).containsAll(measured.keySet());
             assertThat(Serialized.copy(evaluator).measure(group)).isEqualTo(measured);

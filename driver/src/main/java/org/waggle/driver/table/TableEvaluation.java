@@ -1,0 +1,60 @@
+package org.waggle.driver.table;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.run.Evaluation;
+import org.waggle.driver.run.ModelLoss;
+import org.waggle.driver.stage.StopSignal;
+import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.model.RunFolders;
+
+/**
+ * Evaluates a model as a training would, without training or writing a run, in a Spark session that the caller owns.
+ *
+ * @param training gives the held-out rows, the objective, the rewards and the evaluators
+ * @param model a run, or the folder of a model; null for the model that the training would start from
+ */
+public record TableEvaluation(
+        TableTraining training, @Nullable String model) {
+    /**
+     * Returns the means of the validation loss, its metrics and the evaluators', named without {@code eval/}.
+     *
+     * @param table the training's table, from which the columns are inferred
+     * @throws RunException if the recipe cannot be run on it
+     */
+    public SortedMap<String, Double> of(Dataset<Row> table, StopSignal stop) {
+        JavaSparkContext spark =
+                JavaSparkContext.fromSparkContext(table.sparkSession().sparkContext());
+        return training.onTable(table, job -> {
+            Recipe recipe = job.read(spark, TableTraining.components(), "evaluation");
+            Evaluation.Subject subject = subject(recipe, new Storage(spark.hadoopConfiguration()));
+            SortedMap<String, Double> means = new TreeMap<>();
+            Evaluation.run(spark, recipe, subject, Optional.empty(), Optional.empty(), stop)
+                    .forEach((name, measurement) -> means.put(name, measurement.mean()));
+            return means;
+        });
+    }
+
+    private Evaluation.Subject subject(Recipe recipe, Storage storage) {
+        if (model == null) {
+            Model initial = Models.ofNodes(recipe, storage).get(0);
+            return new Evaluation.Subject(initial, 0, ModelLoss.of(recipe, initial));
+        }
+        Model trained = new ModelLoader(storage).readFor(recipe, model, ModelChoice.NEWEST);
+        Path folder =
+                new RunFolders(storage).modelFolder(model, ModelChoice.NEWEST).folder();
+        return new Evaluation.Subject(
+                trained, 0, ModelLoss.of(recipe, trained).map(loss -> loss.withReferenceOf(storage, folder)));
+    }
+}

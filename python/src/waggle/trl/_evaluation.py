@@ -1,0 +1,66 @@
+"""What a trainer measures on its eval_dataset, during training and outside it."""
+
+from __future__ import annotations
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from pyspark.sql import DataFrame
+
+from waggle._jvm import java
+from waggle.errors import Error
+from waggle.estimator import Method
+from waggle.trl import _sampling
+from waggle.trl._fields import honored, without_effect
+from waggle.trl._logs import EVALUATOR
+from waggle.trl._plan import Plan
+
+FIELDS = (
+    honored("per_device_eval_batch_size", "`validation.batch-size`; metrics are averaged over batches", "sft dpo reward"),
+    without_effect("per_device_eval_batch_size", "rewards are averaged over all prompts", "grpo rloo"),
+    honored("num_generations_eval", "`samples` of the evaluator `all-rewards`"),
+)
+
+# An evaluator takes at most the held-out rows.
+_ALL = 2**31 - 1
+
+
+def translate(plan: Plan) -> None:
+    """Sets the validation loss, or an evaluator of the rewards, on the whole eval_dataset."""
+    args = plan.args
+    if "eval_dataset" not in plan.given:
+        return
+    if plan.is_online:
+        samples = args.num_generations_eval or args.num_generations
+        evaluator = {"type": "all-rewards", "problems": _ALL, "samples": samples, "sampling": _sampling.settings(args)}
+        plan.settings["evaluators"] = {EVALUATOR: evaluator}
+    else:
+        plan.settings["validation"] = {"examples": 0, "batch-size": args.per_device_eval_batch_size, "average": "batches"}
+
+
+def evaluate(estimator: Method, dataset: DataFrame | None, *, run: str | None = None) -> dict[str, float]:
+    """Evaluates without training, and returns the metrics by their names in metrics.jsonl.
+
+    Args:
+        estimator: Has the settings of `translate`. Its model is the reference, unless the run saved one.
+        run: A run or a model's folder; by default the estimator's untrained model.
+
+    Raises:
+        Error: If no row of the dataset can be evaluated.
+    """
+    begun = time.monotonic()
+    # The dataset is also the training table, which is read only for its columns.
+    with estimator._job(dataset, None, dataset) as (spark, training, table, _), ThreadPoolExecutor(1) as pool:
+        if table is None:
+            raise Error("Missing value: eval_dataset")
+        driver = java(spark).org.waggle.driver
+        stop = driver.stage.StopSignal.of(spark._jsc)
+        try:
+            # On another thread, so that this one can receive KeyboardInterrupt.
+            means = dict(pool.submit(driver.table.TableEvaluation(training, run).of, table._jdf, stop).result())
+        except KeyboardInterrupt:
+            stop.request()
+            raise
+    if not means.keys() - {"skipped"}:
+        raise Error("Cannot evaluate eval_dataset: it has no usable rows")
+    return {f"eval/{name}": mean for name, mean in means.items()} | {"time/evaluate": time.monotonic() - begun}
