@@ -2,44 +2,66 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import functools
+from collections.abc import Callable, Sequence
+from contextlib import closing
 
 from pyspark.sql import SparkSession
 
 from waggle._jvm import JavaObject, java, translated
 from waggle._params import PathLike, absolute
+from waggle._steps import Steps
 from waggle._tables import any_session
 from waggle.model import Model
 from waggle.watching import watched
 
+Follow = Callable[[Steps], None]
+
 
 def resume(run: PathLike) -> Model:
     """Resumes a run from its latest checkpoint, with the settings, data and code that it stored."""
+    return resumed(run)
+
+
+def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None = None) -> Model:
+    """Resumes a run, with overrides of the recipe keys that may change."""
     spark = any_session()
     folder = absolute(spark, run)
     training = java(spark).org.waggle.driver.table.TableTraining
-    return train(spark, folder, lambda out, stop: training.resume(spark._jsparkSession, folder, out, stop))
+    return train(spark, folder, functools.partial(training.resume, spark._jsparkSession, folder, list(overrides)), follow)
 
 
-def train(spark: SparkSession, folder: str, start: Callable[[JavaObject, JavaObject], str]) -> Model:
-    """Calls start with a PrintStream and a StopSignal, and returns the model of the run that it wrote.
+def train(
+    spark: SparkSession, folder: str, start: Callable[[JavaObject, JavaObject, JavaObject], str], follow: Follow | None = None
+) -> Model:
+    """Calls start with a PrintStream, a StopSignal and a StepListener, and returns the model of the run that it wrote.
 
     Args:
         folder: The run folder as the JVM reads it: a relative path starts at the JVM's working directory.
+        follow: Steers the run from this thread. If it raises, the run stops with a checkpoint.
     """
     jvm = java(spark)
     stop = jvm.org.waggle.driver.stage.StopSignal.of(spark._jsc)
+    channel = jvm.org.waggle.driver.table.StepChannel()
+    storage = jvm.org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration())
+    with translated():
+        written = storage.qualified(folder)
 
     def logged(file: str) -> str:
-        out = jvm.java.io.PrintStream(file, "UTF-8")
-        try:
-            with translated():
-                return start(out, stop)
-        finally:
-            out.close()
+        with closing(channel), closing(jvm.java.io.PrintStream(file, "UTF-8")) as out, translated():
+            return start(out, stop, channel)
 
-    watched(logged, stop.request, lambda: str(jvm.org.waggle.driver.table.TableTraining.page(spark._jsparkSession, folder)))
-    written = jvm.org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration()).qualified(folder)
+    def interrupt() -> None:
+        with closing(channel):
+            stop.request()
+
+    def page() -> str:
+        return str(jvm.org.waggle.driver.table.TableTraining.page(spark._jsparkSession, folder))
+
+    with watched(logged, interrupt, page, channel.ask) as ask:
+        if follow:
+            follow(Steps(ask, jvm, storage, jvm.org.waggle.common.checkpoint.RunFolder(written)))
+        channel.close()
     model = Model(
         written.toUri().getPath() if written.toUri().getScheme() == "file" and ":" not in folder else written.toString()
     )

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import html
 import importlib
+import signal
 import sys
 import tempfile
+import threading
 import time
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor, wait
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from contextlib import contextmanager
 from typing import Any, Protocol
 
 from waggle._messages import for_python
@@ -26,28 +29,64 @@ class Screen(Protocol):
         """Shows the final output."""
 
 
-def watched(train: Callable[[str], str], stop: Callable[[], Any], page: Callable[[], str]) -> None:
-    """Trains on another thread, since only this one receives KeyboardInterrupt.
+@contextmanager
+def watched(
+    train: Callable[[str], str], stop: Callable[[], Any], page: Callable[[], str], ask: Callable[[str], str]
+) -> Iterator[Callable[[str], str]]:
+    """Trains on another thread, since only this one receives KeyboardInterrupt. The context waits for the end.
 
     Args:
         train: Writes progress lines to the named file and returns the closing summary.
-        stop: Stops the training early.
+        stop: Stops the training early; called on any exception.
         page: Returns the report as HTML; empty before the first step.
+        ask: Sends the training a request and waits for the reply, which is empty once it has ended.
+
+    Yields:
+        A version of ask that shows the progress while it waits, and raises the training's error.
     """
     screen: Screen = Cell(page) if in_notebook() else Terminal()
     reached = ""
-    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines, ThreadPoolExecutor(1) as pool:
+    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as lines, _plain_interrupts(), ThreadPoolExecutor(2) as pool:
+
+        def result(work: Future[str]) -> str:
+            while True:
+                done, _ = wait([work], timeout=0.2)
+                screen.show(for_python(lines.read()))
+                if done:
+                    return work.result()
+
+        def reply(request: str) -> str:
+            text = result(pool.submit(ask, request))
+            if not text:
+                result(training)
+            return text
+
         training = pool.submit(train, lines.name)
         try:
-            while not training.done():
-                wait([training], timeout=0.2)
-                screen.show(for_python(lines.read()))
-            reached = training.result()
-        except KeyboardInterrupt:
-            stop()
+            yield reply
+            reached = result(training)
+        except BaseException:
+            if not training.done():
+                stop()
+                # The run's own error says which checkpoint it has left.
+                reached = f"{training.exception() or training.result()}\n"
             raise
         finally:
             screen.end(for_python(lines.read()) + reached)
+
+
+@contextmanager
+def _plain_interrupts() -> Iterator[None]:
+    """Suspends PySpark's handler of Ctrl-C, which would cancel an update halfway and leave no state to save."""
+    handler = signal.getsignal(signal.SIGINT)
+    if threading.current_thread() is not threading.main_thread() or not getattr(handler, "__module__", "").startswith("pyspark"):
+        yield
+        return
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGINT, handler)
 
 
 class Terminal:

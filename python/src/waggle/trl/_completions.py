@@ -1,0 +1,42 @@
+"""Implements log_completions."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from waggle.trl._callbacks import TrainerCallback
+from waggle.trl._state import TrainerControl, TrainerState
+from waggle.trl._wandb import WandbCallback
+
+if TYPE_CHECKING:
+    from waggle.trl._events import Events
+
+
+class CompletionsCallback(TrainerCallback):
+    """Prints the completions of each logged step, and sends them to W&B as the table "completions"."""
+
+    def __init__(self, trainer: Events, wandb: WandbCallback | None) -> None:
+        self._trainer = trainer
+        self._wandb = wandb
+
+    def on_log(self, args: Any, state: TrainerState, control: TrainerControl, **kwargs: Any) -> None:
+        flow = self._trainer._running
+        if flow is None or "loss" not in kwargs["logs"]:
+            return
+        rows = [_row(state.global_step, sample) for sample in flow.steps.samples(flow.step)]
+        for row in rows[: args.num_completions_to_print]:
+            print(
+                "  ".join(
+                    f"{name} {value:.4g}" if isinstance(value, float) else f"{name} {value!r}" for name, value in row.items()
+                )
+            )
+        if args.log_unique_prompts or getattr(args, "wandb_log_unique_prompts", False):
+            rows = list({row["prompt"]: row for row in reversed(rows)}.values())
+        if self._wandb and rows:
+            self._wandb.log_table("completions", rows)
+
+
+def _row(step: int, sample: dict[str, Any]) -> dict[str, Any]:
+    numbers = sample["rewards"] | {"advantage": sample["advantage"]}
+    texts = {"step": step, "prompt": sample["prompt"], "completion": sample["completion"]}
+    return texts | {name: float(value) for name, value in numbers.items()}

@@ -1,0 +1,79 @@
+"""The part of a trainer that deals with callbacks and logs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from waggle.trl import _logs, _reporting
+from waggle.trl._flow import Flow
+from waggle.trl._handler import CallbackHandler
+from waggle.trl._state import TrainerControl, TrainerState
+
+
+class Events:
+    """A trainer's state and callbacks.
+
+    Attributes:
+        state: The progress and the log history of the latest training.
+        control: The flags that callbacks set.
+    """
+
+    args: Any
+    _tokenizer: Any
+    _kind: str
+    _running: Flow | None = None
+
+    def _init_events(self, kind: str, callbacks: Iterable[Any] | None) -> None:
+        self._kind = kind
+        self.state = TrainerState()
+        self.control = TrainerControl()
+        self.callback_handler = CallbackHandler()
+        for callback in [*_reporting.callbacks(self), *(callbacks or ())]:
+            self.add_callback(callback)
+        self._fire("on_init_end")
+
+    def add_callback(self, callback: Any) -> None:
+        """Appends a callback, or a new instance of a callback class."""
+        self.callback_handler.add_callback(callback)
+
+    def pop_callback(self, callback: Any) -> Any:
+        """Removes and returns a callback, or the first one of a class; None if there is none."""
+        return self.callback_handler.pop_callback(callback)
+
+    def remove_callback(self, callback: Any) -> None:
+        """Removes a callback, or the first one of a class."""
+        self.pop_callback(callback)
+
+    def log(self, logs: dict[str, float], start_time: float | None = None) -> None:
+        """Adds the epoch to an entry, appends it to state.log_history, and fires on_log. start_time is unused."""
+        logs["epoch"] = self.state.epoch
+        if self._counts_tokens:
+            logs["num_input_tokens_seen"] = self.state.num_input_tokens_seen
+        self.state.log_history.append(logs | {"step": self.state.global_step})
+        self.control.should_log = False
+        self._fire("on_log", logs=logs)
+
+    def save_state(self) -> None:
+        """Writes trainer_state.json into output_dir."""
+        Path(self.args.output_dir).mkdir(parents=True, exist_ok=True)
+        self.state.save_to_json(Path(self.args.output_dir, "trainer_state.json"))
+
+    @property
+    def _counts_tokens(self) -> bool:
+        return self.args.include_num_input_tokens_seen not in ("no", False)
+
+    def _flow(self, first_evaluation: _logs.Line | None = None) -> Flow:
+        return Flow(self, first_evaluation)
+
+    def _evaluated(self, metrics: dict[str, float]) -> dict[str, float]:
+        self.log(metrics)
+        self.control.should_evaluate = False
+        self._fire("on_evaluate", metrics=metrics)
+        return metrics
+
+    def _fire(self, event: str, **given: Any) -> None:
+        self.control = self.callback_handler.call_event(
+            event, self.args, self.state, self.control, processing_class=self._tokenizer, **given
+        )

@@ -1,0 +1,233 @@
+"""Turns the steps of a run into a trainer's events, in the order that transformers has them."""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import time
+from contextlib import closing
+from typing import TYPE_CHECKING, Any
+
+from waggle._steps import Steps
+from waggle.errors import Error
+from waggle.trl import _logs
+from waggle.trl._callbacks import gain, watched_metric
+from waggle.trl._history import History
+from waggle.trl._state import TrainerControl, TrainerState, TrainOutput
+
+if TYPE_CHECKING:
+    from waggle.trl._events import Events
+
+
+class Flow:
+    """One call of `train`: pass `follow` to the run, and call `end` when it has returned.
+
+    Attributes:
+        steps: The run, once it has started.
+        step: Its latest step, which may have made several of the updates that state.global_step counts.
+    """
+
+    steps: Steps
+
+    def __init__(self, trainer: Events, first_evaluation: _logs.Line | None) -> None:
+        self._trainer = trainer
+        self._args = trainer.args
+        self._first_evaluation = first_evaluation
+        self._state = TrainerState(train_batch_size=self._args.per_device_train_batch_size)
+        self._trained: list[_logs.Line] = []
+        self._unlogged: list[_logs.Line] = []
+        self._updates = 1
+        self._started = 0.0
+        self.step = 0
+
+    def follow(self, steps: Steps) -> None:
+        """Steers the run until it ends or a callback stops it."""
+        trainer, plan = self._trainer, steps.start()
+        self.steps, self._started = steps, time.monotonic()
+        self._adopt(plan)
+        self._history = History(steps, self._state, plan["finished"])
+        with closing(self._history):
+            self._catch_up()
+            if self._args.restore_callback_states_from_checkpoint:
+                trainer.callback_handler.restore(self._state.stateful_callbacks)
+            trainer.state, trainer.control, trainer._running = self._state, TrainerControl(), self
+            try:
+                self._train()
+            finally:
+                trainer._running = None
+                self._store()
+
+    def end(self) -> TrainOutput:
+        """Logs the totals and fires on_train_end."""
+        seconds = time.monotonic() - self._started
+        speed = len(self._trained) * self._updates / seconds
+        args = self._args
+        batch = args.per_device_train_batch_size * args.gradient_accumulation_steps * getattr(args, "num_devices", 1)
+        metrics = _logs.summary(self._trained) | {
+            "train_runtime": seconds,
+            "train_samples_per_second": speed * batch,
+            "train_steps_per_second": speed,
+            "total_flos": self._state.total_flos,
+        }
+        self._trainer.log(metrics)
+        self._trainer._fire("on_train_end")
+        return TrainOutput(self._state.global_step, metrics["train_loss"], metrics)
+
+    def evaluate(self, prefix: str = "eval") -> dict[str, float]:
+        """Evaluates the latest step, and returns the metrics by TRL's names."""
+        self._require_step("evaluate")
+        if metrics := _logs.evaluation(self._trainer._kind, self.steps.evaluate(), prefix):
+            return metrics
+        raise Error(f"Cannot evaluate at step {self._state.global_step}: the trainer has no eval_dataset")
+
+    def save(self) -> None:
+        """Writes the run's checkpoint of the latest step."""
+        self._require_step("save")
+        self._store()
+        self.steps.save()
+
+    def _require_step(self, action: str) -> None:
+        if not self._trained:
+            raise Error(f"Cannot {action} in a callback before the first step (do so before train(), or in on_step_end)")
+
+    def _adopt(self, plan: dict[str, Any]) -> None:
+        state, self._updates = self._state, plan["updates_per_step"]
+        state.max_steps = plan["steps"] * self._updates
+        state.num_train_epochs = math.ceil(plan["passes"])
+        for name in ("logging_steps", "eval_steps", "save_steps"):
+            if (interval := getattr(self._args, name)) is not None:
+                setattr(state, name, math.ceil(interval * state.max_steps if interval < 1 else interval))
+
+    def _catch_up(self) -> None:
+        """Goes through a resumed run's steps, and adds the entries of those that ended unseen, as after Ctrl-C."""
+        history, kind = self._state.log_history, self._trainer._kind
+        latest = max((entry.get("step", 0) for entry in history), default=0)
+        logged = {entry.get("step") for entry in history if "loss" in entry}
+        evaluated = {entry.get("step") for entry in history if "eval_runtime" in entry}
+        for line in map(json.loads, self.steps.read("metrics.jsonl").splitlines()):
+            ends_epoch = self._advance(line)
+            step = self._state.global_step
+            place = {"epoch": self._state.epoch, "step": step}
+            if step in logged or self._is_log_due() or (ends_epoch and self._args.logging_strategy == "epoch"):
+                if step >= latest and step not in logged:
+                    history.append(_logs.training(kind, self._unlogged) | place)
+                self._unlogged = []
+            if step >= latest and step not in evaluated and (metrics := _logs.evaluation(kind, line)):
+                history.append(metrics | place)
+                self._update_best(metrics)
+        self._unlogged = []
+
+    def _advance(self, line: _logs.Line) -> bool:
+        """Moves the state past a step, and returns whether that completed an epoch."""
+        state, before = self._state, self._state.epoch
+        self.step = line["step"]
+        state.global_step = self.step * self._updates
+        # An environment that generates its problems has one epoch, like an iterable dataset.
+        state.epoch = line.get("data/epoch", state.global_step / state.max_steps)
+        if self._trainer._counts_tokens:
+            state.num_input_tokens_seen = int(line.get("num_tokens", 0))
+        self._unlogged.append(line)
+        return int(state.epoch) > int(before)
+
+    def _train(self) -> None:
+        trainer = self._trainer
+        trainer._fire("on_train_begin")
+        if self._first_evaluation is not None:
+            trainer._evaluated(_logs.evaluation(trainer._kind, self._first_evaluation))
+        while self._state.global_step < self._state.max_steps:
+            trainer.control.should_epoch_stop = False
+            trainer._fire("on_epoch_begin")
+            if not self._train_epoch():
+                trainer._fire("on_epoch_end")
+                return
+            self._end_epoch()
+            if trainer.control.should_training_stop:
+                self._store()
+                self.steps.finish()
+                return
+
+    def _train_epoch(self) -> bool:
+        """Returns False if the recipe has ended the run early, so that nothing can be evaluated or saved anymore."""
+        trainer = self._trainer
+        while True:
+            trainer.control.should_log = trainer.control.should_evaluate = trainer.control.should_save = False
+            trainer._fire("on_step_begin")
+            self._store()
+            begun = time.monotonic()
+            if (line := self.steps.train()) is None:
+                return False
+            line["time/step"] = time.monotonic() - begun
+            self._trained.append({"loss": line.get("loss", 0)})
+            ends_epoch = self._advance(line)
+            self._end_step()
+            if ends_epoch or trainer.control.should_training_stop:
+                return True
+            if trainer.control.should_epoch_stop:
+                if math.ceil(self._state.epoch) < self._state.num_train_epochs:
+                    raise Error("Cannot honor should_epoch_stop: a run cannot skip rows (set should_training_stop instead)")
+                trainer.control.should_training_stop = True
+                return True
+
+    def _end_step(self) -> None:
+        args, state, control = self._args, self._state, self._trainer.control
+        is_last = state.global_step >= state.max_steps
+        control.should_log |= self._is_log_due()
+        if args.eval_strategy == "steps" and state.global_step >= args.eval_delay:
+            control.should_evaluate |= is_last or self._has_reached(state.eval_steps)
+        if args.save_strategy == "steps":
+            control.should_save |= is_last or self._has_reached(state.save_steps)
+        control.should_training_stop |= is_last
+        self._trainer._fire("on_step_end")
+        self._obey()
+
+    def _end_epoch(self) -> None:
+        args, control = self._args, self._trainer.control
+        control.should_log |= args.logging_strategy == "epoch"
+        control.should_evaluate |= args.eval_strategy == "epoch" and self._state.epoch >= args.eval_delay
+        control.should_save |= args.save_strategy == "epoch"
+        self._trainer._fire("on_epoch_end")
+        self._obey()
+
+    def _is_log_due(self) -> bool:
+        is_first = self._args.logging_first_step and self.step == 1
+        return bool(is_first or (self._args.logging_strategy == "steps" and self._has_reached(self._state.logging_steps)))
+
+    def _has_reached(self, interval: int) -> bool:
+        """Returns whether the number of one of the latest step's updates is a multiple of the interval."""
+        return interval > 0 and self._state.global_step % interval < self._updates
+
+    def _obey(self) -> None:
+        """Logs, evaluates and saves. The callbacks of each can still ask for the next."""
+        trainer, state = self._trainer, self._state
+        if trainer.control.should_log and self._unlogged:
+            lines, self._unlogged = self._unlogged, []
+            trainer.log(_logs.training(trainer._kind, lines))
+        if trainer.control.should_evaluate:
+            is_best = self._update_best(trainer._evaluated(self.evaluate()))
+            if self._args.save_strategy == "best":
+                trainer.control.should_save = is_best
+        if trainer.control.should_save:
+            if state.best_global_step == state.global_step:
+                state.best_model_checkpoint = os.path.join(self._args.output_dir, f"checkpoint-{state.global_step}")
+            self.save()
+            trainer.control.should_save = False
+            trainer._fire("on_save")
+
+    def _update_best(self, metrics: dict[str, float]) -> bool:
+        """Returns whether an evaluation is the best so far."""
+        state, value = self._state, watched_metric(self._args, metrics)
+        if (
+            value is None
+            or math.isnan(value)
+            or (state.best_metric is not None and gain(self._args, state.best_metric, value) <= 0)
+        ):
+            return False
+        state.best_metric = value
+        if self._args.save_strategy != "no":
+            state.best_global_step = state.global_step
+        return True
+
+    def _store(self) -> None:
+        self._state.stateful_callbacks = self._trainer.callback_handler.states()
+        self._history.store(self.step)

@@ -1,0 +1,114 @@
+"""Holds a trainer's callbacks, and tells them what Waggle cannot give them."""
+
+from __future__ import annotations
+
+import inspect
+import sys
+import warnings
+from contextlib import suppress
+from typing import Any, NoReturn
+
+from waggle.errors import Error
+from waggle.trl._state import TrainerControl, TrainerState
+
+# These happen within Spark tasks.
+_UNDELIVERED = ("on_substep_end", "on_pre_optimizer_step", "on_optimizer_step", "on_prediction_step")
+
+_LOAD = "load OUTPUT_DIR/checkpoint-STEP in on_save"
+_RATE = "on_log gets learning_rate and grad_norm"
+_INSTEAD = {
+    "model": _LOAD,
+    "optimizer": _RATE,
+    "lr_scheduler": _RATE,
+    "train_dataloader": "use the dataset, or state.max_steps",
+    "eval_dataloader": "use the dataset",
+    "processing_class": "pass the trainer a tokenizer as processing_class",
+}
+
+
+class UnavailableError(Error, AttributeError):
+    """A callback used a placeholder. It is an AttributeError so that callbacks can test with hasattr."""
+
+
+class _Placeholder:
+    def __init__(self, name: str, user: str) -> None:
+        self._message = f"Cannot give {user} the {name}: it exists only on Spark's executors ({_INSTEAD[name]})"
+
+    def _refuse(self, *arguments: Any, **keys: Any) -> NoReturn:
+        # A copy is asked for attributes before it has any.
+        raise UnavailableError(vars(self).get("_message"))
+
+    __getattr__ = __call__ = __iter__ = __len__ = _refuse
+
+    def __bool__(self) -> bool:
+        return True
+
+
+class CallbackHandler:
+    """The callbacks of a trainer, in the order in which they are called."""
+
+    def __init__(self) -> None:
+        self.callbacks: list[Any] = []
+
+    def add_callback(self, callback: Any) -> None:
+        """Appends a callback, or a new instance of its class. Warns of what will not work."""
+        added = callback() if isinstance(callback, type) else callback
+        name = type(added).__name__
+        if not any(attribute.startswith("on_") for attribute in dir(added)):
+            raise Error(f"Invalid callback: a {name} (must be a TrainerCallback)")
+        methods = {
+            key: value for base in type(added).__mro__ if base.__name__ != "TrainerCallback" for key, value in vars(base).items()
+        }
+        if missed := [event for event in _UNDELIVERED if event in methods]:
+            message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
+            warnings.warn(message, stacklevel=3)
+        if _refers_to_torch_module(added, list(methods.values())):
+            warnings.warn(f"{name} refers to a PyTorch model, which Waggle does not train in place ({_LOAD})", stacklevel=3)
+        self.callbacks.append(added)
+
+    def pop_callback(self, callback: Any) -> Any:
+        """Removes and returns a callback, or the first one of a class; None if there is none."""
+        for index, own in enumerate(self.callbacks):
+            if isinstance(own, callback) if isinstance(callback, type) else own == callback:
+                return self.callbacks.pop(index)
+        return None
+
+    def call_event(self, event: str, args: Any, state: TrainerState, control: TrainerControl, **given: Any) -> TrainerControl:
+        """Calls every callback that has a method for the event, and returns the control that the last one left."""
+        for callback in list(self.callbacks):
+            if method := getattr(callback, event, None):
+                user = f"{type(callback).__name__}.{event}"
+                missing = {name: _Placeholder(name, user) for name in _INSTEAD if given.get(name) is None}
+                control = method(args, state, control, **(given | missing)) or control
+        return control
+
+    def states(self) -> dict[str, list[Any]]:
+        """Returns the states of the callbacks that export one, by class name."""
+        states: dict[str, list[Any]] = {}
+        for callback in self.callbacks:
+            if inspect.ismethod(getattr(callback, "state", None)):
+                states.setdefault(type(callback).__name__, []).append(callback.state())
+        return states
+
+    def restore(self, states: dict[str, list[Any]]) -> None:
+        """Replaces callbacks by new ones in the states that `states` returned."""
+        for name, stored in states.items():
+            places = [index for index, callback in enumerate(self.callbacks) if type(callback).__name__ == name]
+            if not places:
+                warnings.warn(f"The checkpoint has the state of a {name}, but the trainer has no such callback", stacklevel=2)
+            for index, state in zip(places, stored, strict=False):
+                self.callbacks[index] = type(self.callbacks[index])(**state.get("args", {}))
+                vars(self.callbacks[index]).update(state.get("attributes", {}))
+
+
+def _refers_to_torch_module(callback: Any, members: list[Any]) -> bool:
+    """A callback that generates with the script's own model object would silently see the untrained weights."""
+    if (torch := sys.modules.get("torch")) is None:
+        return False
+    values = list(getattr(callback, "__dict__", {}).values())
+    for function in filter(inspect.isfunction, members):
+        # A variable of an enclosing function may not be assigned yet.
+        with suppress(ValueError):
+            used = inspect.getclosurevars(inspect.unwrap(function))
+            values += [*used.globals.values(), *used.nonlocals.values()]
+    return any(isinstance(value, torch.nn.Module) for value in values)

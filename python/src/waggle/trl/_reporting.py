@@ -1,0 +1,103 @@
+"""The fields that choose what is logged, and where."""
+
+from __future__ import annotations
+
+import importlib.util
+import os
+import warnings
+from numbers import Real
+from typing import TYPE_CHECKING, Any
+
+from waggle.trl._callbacks import TrainerCallback
+from waggle.trl._completions import CompletionsCallback
+from waggle.trl._fields import honored, refused, without_effect
+from waggle.trl._plan import Plan
+from waggle.trl._wandb import WandbCallback
+
+if TYPE_CHECKING:
+    from waggle.trl._events import Events
+
+FIELDS = (
+    honored(
+        "logging_strategy logging_steps logging_first_step",
+        "for `log_history`, callbacks and W&B; `metrics.jsonl` has every step",
+    ),
+    honored("report_to", "`wandb`, `tensorboard` and `mlflow`; others, such as `trackio`, are skipped with a warning"),
+    honored("run_name", "names the W&B run"),
+    honored("include_num_input_tokens_seen", "padding is never counted"),
+    honored("restore_callback_states_from_checkpoint", "for callbacks with a `state` method"),
+    honored(
+        "log_completions num_completions_to_print log_unique_prompts wandb_log_unique_prompts",
+        "training completions are printed, and sent to W&B",
+    ),
+    without_effect("logging_dir", "TensorBoard's files are in the run folder"),
+    without_effect("logging_nan_inf_filter", "losses are logged as they are"),
+    without_effect("disable_tqdm", "progress is printed as lines"),
+    without_effect("project trackio_space_id trackio_bucket_id trackio_static_space_id", "nothing is sent to Trackio"),
+    refused("log_completions_hub_repo", "upload the run's `rollouts` folder, which has every completion"),
+)
+
+# Trackers of the run. W&B is a callback instead, because scripts use wandb.run during and after training.
+_TRACKERS = ("tensorboard", "mlflow")
+
+# transformers' other integrations. They do not change the model, so they are no reason to refuse a script.
+_SKIPPED = (
+    "azure_ml",
+    "clearml",
+    "codecarbon",
+    "comet_ml",
+    "dagshub",
+    "dvclive",
+    "flyte",
+    "kubeflow",
+    "neptune",
+    "swanlab",
+    "trackio",
+)
+
+
+def translate(plan: Plan) -> None:
+    """Validates the logging fields, and sets the run's trackers."""
+    args, names = plan.args, _destinations(plan.args)
+    if args.logging_strategy not in ("no", "steps", "epoch"):
+        plan.refuse("logging_strategy", 'use "no", "steps" or "epoch"')
+    if args.logging_strategy == "steps" and not _is_interval(args.logging_steps):
+        plan.refuse("logging_steps", "use a positive whole number, or a fraction of all steps below 1")
+    if any(name not in ("wandb", *_TRACKERS, *_SKIPPED) for name in names):
+        plan.refuse("report_to", 'use "wandb", "tensorboard", "mlflow" or "none"')
+    if "wandb" in names and not _is_installed("wandb"):
+        plan.refuse("report_to", "wandb is not installed (run: pip install wandb)")
+    if trackers := [name for name in names if name in _TRACKERS]:
+        plan.keywords["report_to"] = trackers
+
+
+def callbacks(trainer: Events) -> list[TrainerCallback]:
+    """Returns the callbacks that a trainer's config asks for, and warns of the trackers that are skipped."""
+    names = _destinations(trainer.args)
+    if skipped := [name for name in names if name in _SKIPPED]:
+        warnings.warn(
+            f"Nothing is reported to {', '.join(skipped)}. The curves are in the run's report.html; "
+            'report_to also takes "wandb", "tensorboard" and "mlflow", and on_log of a callback gets every entry.',
+            stacklevel=4,
+        )
+    wandb = WandbCallback(trainer) if "wandb" in names else None
+    completions = CompletionsCallback(trainer, wandb) if getattr(trainer.args, "log_completions", False) else None
+    return [callback for callback in (wandb, completions) if callback]
+
+
+def _destinations(args: Any) -> list[str]:
+    names = [args.report_to] if isinstance(args.report_to, str) else args.report_to or []
+    if "all" not in names:
+        return [name for name in names if name != "none"]
+    installed = [name for name in ("wandb", "tensorboard") if _is_installed(name)]
+    return [*installed, "mlflow"] if os.environ.get("MLFLOW_TRACKING_URI") else installed
+
+
+def _is_installed(package: str) -> bool:
+    """A log folder of the same name in the working directory is found too, but has no origin."""
+    spec = importlib.util.find_spec(package)
+    return bool(spec and spec.origin)
+
+
+def _is_interval(steps: Any) -> bool:
+    return isinstance(steps, Real) and float(steps) > 0 and (steps < 1 or steps % 1 == 0)
