@@ -5,10 +5,11 @@
   <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>waggle-trackers</artifactId>
   <name>Waggle Trackers</name>
-  <description>Shows runs in TensorBoard and on an MLflow server</description>
+  <description>Shows runs in TensorBoard, MLflow and Weights and Biases</description>
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Reads what TensorBoard is written, by other code than ours. -->

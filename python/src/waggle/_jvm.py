@@ -47,7 +47,10 @@ def java(spark: SparkSession) -> JavaObject:
     _add_to_executors(spark, _attached)
     translate_actions()
     jvm.java.lang.System.setProperty("waggle.command", "waggle")
-    jvm.org.waggle.executor.hub.HubEnvironment.use({**os.environ, "WAGGLE_PYTHON": sys.executable})
+    # The tracker wandb attaches to a run that the script has opened.
+    run = getattr(sys.modules.get("wandb"), "run", None)
+    tracked = {} if run is None else {"WANDB_MODE": "disabled"} if run.disabled else {"WAGGLE_WANDB_RUN": run.id}
+    jvm.org.waggle.executor.hub.HubEnvironment.use({**os.environ, **tracked, "WAGGLE_PYTHON": sys.executable})
     return jvm
 
 

@@ -12,6 +12,12 @@ public interface Tracker extends Component {
     /** What messages call it, with where it is: {@code MLflow at http://localhost:5000}. */
     String title();
 
+    /**
+     * Checks that the driver has what the tracker needs, such as a client or credentials. Unlike the other methods, it
+     * is called before a new run starts, and a {@link org.waggle.common.failure.RunException} prevents the run.
+     */
+    default void checkSetup() {}
+
     /** Begins to show a run, or goes on with one that it has shown before. */
     TrackingSession open(TrackedRun run);
 }

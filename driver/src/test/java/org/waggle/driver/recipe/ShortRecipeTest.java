@@ -223,6 +223,6 @@ class ShortRecipeTest {
     void aMisspeltTrackerIsToldWithThoseThatThereAre() {
         assertThat(refusal(TEN_LINES, "trackers=tensorbord"))
                 .isEqualTo(
-                        "Unknown tracker type: tensorbord (did you mean tensorboard? known: mlflow, tensorboard), --set trackers=tensorbord (trackers[0])");
+                        "Unknown tracker type: tensorbord (did you mean tensorboard? known: mlflow, tensorboard, wandb), --set trackers=tensorbord (trackers[0])");
     }
 }

@@ -9,7 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The environment variables that configure {@code huggingface_hub}. Not a record, which would print tokens. */
+/**
+ * The environment variables for the driver's Python clients, such as {@code huggingface_hub}. Not a record, which would
+ * print tokens.
+ */
 public final class HubEnvironment {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
     private static volatile HubEnvironment current = new HubEnvironment(System.getenv());
@@ -38,7 +41,7 @@ public final class HubEnvironment {
     }
 
     /** Returns the installed ones among the Python that started Waggle and PySpark's, in order of precedence. */
-    Stream<String> pythons() {
+    public Stream<String> pythons() {
         return Stream.of(
                         first("WAGGLE_PYTHON"),
                         sparkSetting("spark.pyspark.driver.python"),
@@ -67,7 +70,8 @@ public final class HubEnvironment {
                 .isPresent();
     }
 
-    Map<String, String> variables() {
+    /** Returns all variables, for a child process. */
+    public Map<String, String> variables() {
         return variables;
     }
 
@@ -80,7 +84,7 @@ public final class HubEnvironment {
     }
 
     /** Finds a program on this environment's PATH; ProcessBuilder would search the JVM's. */
-    Optional<String> program(String name) {
+    public Optional<String> program(String name) {
         Stream<Path> candidates = name.contains(File.separator)
                 ? Stream.of(Path.of(name))
                 : Stream.of(first("PATH").orElse("").split(File.pathSeparator, -1))
