@@ -123,7 +123,7 @@ class LabelledPhase(Method):
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
-            report_to: Experiment trackers: tensorboard, mlflow or none.
+            report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             separator: Separator between reasoning steps, for completions with one label per step.
@@ -252,7 +252,7 @@ class PairsPhase(Method):
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
-            report_to: Experiment trackers: tensorboard, mlflow or none.
+            report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function. Must be a pairwise loss.
@@ -423,7 +423,7 @@ class RlPhase(Method):
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
-            report_to: Experiment trackers: tensorboard, mlflow or none.
+            report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             allocator: Number of completions per prompt (group size), fixed or adaptive.
@@ -569,7 +569,7 @@ class SftPhase(Method):
             gradient_checkpointing: Recompute activations in the backward pass.
             rollouts: Where RL samples: local, or {type: vllm, urls: [URL]}.
             bf16: Compute in bfloat16 rather than float32.
-            report_to: Experiment trackers: tensorboard, mlflow or none.
+            report_to: Experiment trackers: tensorboard, mlflow, wandb or none.
             seed: Random seed.
             last_batch: What happens to the rows at the end of a pass that do not fill a batch.
             objective: Loss function.

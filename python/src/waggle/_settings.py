@@ -54,5 +54,5 @@ class CommonSettings:
     gradient_checkpointing = param("gradient_checkpointing", "Recompute activations in the backward pass.")
     rollouts = param("rollouts", "Where RL samples: local, or {type: vllm, urls: [URL]}.")
     bf16 = param("bf16", "Compute in bfloat16 rather than float32.")
-    report_to = param("report_to", "Experiment trackers: tensorboard, mlflow or none.")
+    report_to = param("report_to", "Experiment trackers: tensorboard, mlflow, wandb or none.")
     seed = param("seed", "Random seed.")

@@ -68,7 +68,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
     static final Setting BF16 =
             run("bf16", boolean.class, "engine.precision", "Compute in bfloat16 rather than float32.");
     static final Setting REPORT_TO =
-            run("report-to", List.class, "trackers", "Experiment trackers: tensorboard, mlflow or none.");
+            run("report-to", List.class, "trackers", "Experiment trackers: tensorboard, mlflow, wandb or none.");
     static final Setting LORA = new Setting(
             List.of("lora"),
             AdapterRecipe.class,

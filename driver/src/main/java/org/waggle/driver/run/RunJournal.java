@@ -215,10 +215,9 @@ final class RunJournal implements Journal {
         }
 
         @Override
-        public Path save() {
+        public void save() {
             mustSave = true;
             complete();
-            return checkpoints.models(step.number()).get(0).getParent();
         }
 
         @Override

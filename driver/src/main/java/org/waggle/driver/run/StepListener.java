@@ -27,8 +27,8 @@ public interface StepListener {
         /** Adds the evaluation to the metrics, once. After {@link #save}, it is too late for {@code metrics.jsonl}. */
         void evaluate();
 
-        /** Writes the step's metrics and checkpoint, once, and returns the checkpoint's folder. */
-        Path save();
+        /** Writes the step's metrics and checkpoint, once. */
+        void save();
 
         /** Ends the run successfully with a checkpoint of this step. Resuming it trains the remaining steps. */
         void finish();

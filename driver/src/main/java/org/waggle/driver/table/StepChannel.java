@@ -76,40 +76,41 @@ public final class StepChannel implements StepListener {
     }
 
     private static String plan(Schedule schedule, int finished) {
-        Step first = schedule.between(0, 1).get(0);
+        Step first = schedule.at(1);
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("finished", finished)
                 .put("steps", schedule.size())
-                .put("updates_per_step", first.phase().updatesPerStep())
+.put("passes", first.passes().after(schedule.size()))
+.put("updates_per_step", first.phase().updatesPerStep())
                 .toString();
     }
 
     @Override
     public void after(Paused paused) {
         int step = paused.step().number();
-        ObjectNode reply = JsonNodeFactory.instance.objectNode().put("step", step);
-        history.getOrDefault(step, List.of()).forEach(request -> serve(request, paused, reply));
+        history.getOrDefault(step, List.of()).forEach(request -> serve(request, paused));
         if (step > announced) {
             announced = step;
             owesReply = true;
         }
         while (step == announced && owesReply && !closed) {
-            paused.numbers().forEach(reply.putObject("numbers")::put);
+ObjectNode reply = JsonNodeFactory.instance.objectNode().put("step", step);
+paused.numbers().forEach(reply.putObject("numbers")::put);
             replies.add(reply.toString());
             Request request = nextRequest();
             owesReply = request != Request.NEXT;
             if (owesReply) {
                 history.computeIfAbsent(step, key -> new ArrayList<>()).add(request);
-                serve(request, paused, reply);
+                serve(request, paused);
             }
         }
     }
 
-    private static void serve(Request request, Paused paused, ObjectNode reply) {
+    private static void serve(Request request, Paused paused) {
         switch (request) {
             case EVALUATE -> paused.evaluate();
-            case SAVE -> reply.put("checkpoint", paused.save().toString());
+            case SAVE -> paused.save();
             case FINISH -> paused.finish();
             case NEXT -> throw new IllegalArgumentException("NEXT ends the pause");
         }
