@@ -29,7 +29,7 @@ from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, 
 from waggle._saving import ParamsReader, ParamsWriter
 from waggle._settings import CommonSettings
 from waggle._tables import any_session, data_frame, has_splits, splits
-from waggle._training import train
+from waggle._training import Follow, train
 from waggle.model import Model, ParamMap
 
 ModelLike = PathLike | Model | Mapping[str, Any]
@@ -238,12 +238,12 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             return [trainer.copy(one)._fit(table, None, eval_dataset) for one in params]
         return self.copy(params)._fit(table, run, eval_dataset)
 
-    def _fit(self, dataset: object, run: PathLike | None = None, held_out: object = None) -> Model:
+    def _fit(self, dataset: object, run: PathLike | None = None, held_out: object = None, follow: Follow | None = None) -> Model:
         with self._job(dataset, run, held_out) as (spark, job, table, needs_no_prompts):
             start = (
                 functools.partial(job.train, spark._jsparkSession) if table is None else functools.partial(job.fit, table._jdf)
             )
-            model = train(spark, job.run(), start).setParams(outputCol=self._values().get("outputCol"))
+            model = train(spark, job.run(), start, follow).setParams(outputCol=self._values().get("outputCol"))
         model._needs_no_prompts = needs_no_prompts
         return model
 

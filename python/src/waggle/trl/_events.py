@@ -65,6 +65,7 @@ class Events:
         return self.args.include_num_input_tokens_seen not in ("no", False)
 
     def _flow(self, first_evaluation: _logs.Line | None = None) -> Flow:
+        """Prepares a training. With eval_on_start, first_evaluation has Waggle's metrics of the initial model."""
         return Flow(self, first_evaluation)
 
     def _evaluated(self, metrics: dict[str, float]) -> dict[str, float]:

@@ -1,4 +1,4 @@
-"""Turns the steps of a run into a trainer's events, in the order that transformers has them."""
+"""Turns the steps of a run into a trainer's events, in transformers' order."""
 
 from __future__ import annotations
 

@@ -63,7 +63,9 @@ class CallbackHandler:
             message = f"{name} will not get {', '.join(missed)}: only Spark's executors see them (use on_step_end or on_evaluate)"
             warnings.warn(message, stacklevel=3)
         if _refers_to_torch_module(added, list(methods.values())):
-            warnings.warn(f"{name} refers to a PyTorch model, which keeps its old weights during training ({_LOAD})", stacklevel=3)
+            warnings.warn(
+                f"{name} refers to a PyTorch model, which keeps its old weights during training ({_LOAD})", stacklevel=3
+            )
         self.callbacks.append(added)
 
     def pop_callback(self, callback: Any) -> Any:

@@ -59,7 +59,7 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
 
     private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
         Storage storage = storage();
-recipe.trackers().forEach(Tracker::checkSetup);
+        recipe.trackers().forEach(Tracker::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
         if (GpuSize.promised(spark.getConf()) > 0) {
             new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();

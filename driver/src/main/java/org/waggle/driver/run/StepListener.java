@@ -1,7 +1,6 @@
 package org.waggle.driver.run;
 
 import java.util.Map;
-import org.apache.hadoop.fs.Path;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 

@@ -81,8 +81,8 @@ public final class StepChannel implements StepListener {
                 .objectNode()
                 .put("finished", finished)
                 .put("steps", schedule.size())
-.put("passes", first.passes().after(schedule.size()))
-.put("updates_per_step", first.phase().updatesPerStep())
+                .put("passes", first.passes().after(schedule.size()))
+                .put("updates_per_step", first.phase().updatesPerStep())
                 .toString();
     }
 
@@ -95,8 +95,8 @@ public final class StepChannel implements StepListener {
             owesReply = true;
         }
         while (step == announced && owesReply && !closed) {
-ObjectNode reply = JsonNodeFactory.instance.objectNode().put("step", step);
-paused.numbers().forEach(reply.putObject("numbers")::put);
+            ObjectNode reply = JsonNodeFactory.instance.objectNode().put("step", step);
+            paused.numbers().forEach(reply.putObject("numbers")::put);
             replies.add(reply.toString());
             Request request = nextRequest();
             owesReply = request != Request.NEXT;
