@@ -184,7 +184,7 @@ class Arguments:
         self.output_dir = os.path.expanduser(self.output_dir or "trainer_output")
         self.bf16 = not self.fp16 if self.bf16 is None else self.bf16
         trackers = [self.report_to] if isinstance(self.report_to, str) else self.report_to or []
-        self.report_to = [tracker for tracker in trackers if tracker != "none"]
+        self.report_to = [tracker for tracker in trackers if tracker not in (None, "none")]
         self.do_eval = self.do_eval or self.eval_strategy != "no"
         if self.eval_strategy == "steps" and not self.eval_steps:
             self.eval_steps = self.logging_steps

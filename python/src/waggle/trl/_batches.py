@@ -45,6 +45,8 @@ def _rollouts(plan: Plan, micro_batch: int) -> None:
         )
     elif sampled < 1 or (sampled % update and (update % sampled or args.num_iterations > 1)):
         plan.refuse(name, f"must give a multiple of the {update} completions of an update, not {sampled}")
+    elif update < args.num_generations:
+        plan.refuse(name, "an update must hold a whole group; remove it, and raise gradient_accumulation_steps instead")
     else:
         # Batches that are sampled for the same update come from the same weights, so they are one batch here.
         sampled = max(sampled, update)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from pathlib import Path
 from typing import Any
 
 from waggle.trl import _logs, _reporting
@@ -54,11 +53,6 @@ class Events:
         self.state.log_history.append(logs | {"step": self.state.global_step})
         self.control.should_log = False
         self._fire("on_log", logs=logs)
-
-    def save_state(self) -> None:
-        """Writes trainer_state.json into output_dir."""
-        Path(self.args.output_dir).mkdir(parents=True, exist_ok=True)
-        self.state.save_to_json(Path(self.args.output_dir, "trainer_state.json"))
 
     @property
     def _counts_tokens(self) -> bool:

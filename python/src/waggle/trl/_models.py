@@ -101,7 +101,7 @@ def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
 def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
     _require_plain(model)
     name = model.name_or_path
-    folder, original = _origin(name)
+    folder, original = origin(name)
     loaded = Source(
         original,
         name,
@@ -162,7 +162,7 @@ def _require_plain(model: Any) -> None:
         raise Error(f"Invalid model: its weights are offloaded or not loaded (pass model={model.name_or_path!r} instead)")
 
 
-def _origin(name: str) -> tuple[Path | None, str]:
+def origin(name: str) -> tuple[Path | None, str]:
     """Returns the local files of a model, if any, and a name that keeps standing for them."""
     if name and Path(name, "config.json").exists():
         return Path(name), os.path.abspath(name)

@@ -20,7 +20,7 @@ class Plan:
 
     Attributes:
         kind: "sft", "dpo", "reward", "grpo" or "rloo".
-        args: A copy of the config, as this package's class for that kind.
+        args: The config, as this package's class for that kind.
         given: The trainer's other arguments by name, such as eval_dataset; those that are None are left out.
         keywords: Keywords of the estimator, such as learning_rate.
         settings: Recipe values by path, such as "phases[0].objective". They take precedence over keywords.

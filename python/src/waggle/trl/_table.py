@@ -11,7 +11,19 @@ from waggle.trl._fields import Fields, Outcome
 from waggle.trl._plan import Plan
 
 # Each module has FIELDS, its rows of the table, and translate(plan). They are called in this order.
-_NAMES = ("_batches", "_objectives", "_sampling", "_schedules", "_data", "_evaluation", "_reporting")
+_NAMES = (
+    "_runtime",
+    "_loading",
+    "_reward_funcs",
+    "_batches",
+    "_objectives",
+    "_sampling",
+    "_schedules",
+    "_length",
+    "_data",
+    "_evaluation",
+    "_reporting",
+)
 _MODULES = [importlib.import_module(f"waggle.trl.{name}") for name in _NAMES]
 
 TABLE: tuple[Fields, ...] = tuple(row for module in _MODULES for row in module.FIELDS)

@@ -4,6 +4,8 @@ import pytest
 import torch
 import transformers
 import waggle
+from peft import LoraConfig, PeftModel
+from waggle.trl import GRPOConfig, GRPOTrainer
 
 from cluster.cases import rollouts
 from cluster.inputs import SALES
@@ -36,6 +38,20 @@ def test_fit_and_transform(questions, locally, shared):
             "generate", shared / "run", f"--chat={row.prompt}", "--max-tokens=4", "--temperature=0", "--precision=float32"
         )
         assert row.answer.strip() == expected.strip()
+
+
+def test_a_trl_script(questions, shared, models):
+    def concise(completions, **columns):
+        return [-len(completion) for completion in completions]
+
+    args = GRPOConfig(shared / "trl", num_train_epochs=1, per_device_train_batch_size=24, max_completion_length=4)
+    trainer = GRPOTrainer("acme/base", [concise], args, questions.select("prompt"), peft_config=LoraConfig(r=16))
+
+    assert trainer.train().global_step == 2
+    trainer.save_model()
+
+    saved = PeftModel.from_pretrained(transformers.AutoModelForCausalLM.from_pretrained(models / "base"), shared / "trl")
+    assert {bool(tensor.any()) for name, tensor in saved.named_parameters() if "lora_B" in name} == {True}
 
 
 def test_score(questions, models):

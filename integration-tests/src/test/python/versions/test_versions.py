@@ -85,6 +85,9 @@ def test_the_example_trains_the_same_weights(venvs, hub_cache, tmp_path):
     assert old_weights.read_bytes() == new_weights.read_bytes()
     initial, trained = load_file(hub_cache / SNAPSHOT / "model.safetensors"), load_file(old_weights)
     assert 0 < (trained["lm_head.weight"] - initial["lm_head.weight"]).abs().max() < 1e-4
+    adapters = [tmp_path / venv.name / name / "adapter_model.safetensors" for venv in venvs for name in ("out", "models/adapter")]
+    assert len({adapter.read_bytes() for adapter in adapters}) == 1
+    assert all(tensor.any() for tensor in load_file(adapters[0]).values())
 
 
 def test_the_command_follows_spark_home_and_trains_the_same_weights(venvs, tmp_path):

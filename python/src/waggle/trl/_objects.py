@@ -1,0 +1,76 @@
+"""Creates and updates the transformers objects that a script holds. Only these functions need PyTorch."""
+
+from __future__ import annotations
+
+import copy
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+from waggle.trl import _loading
+from waggle.trl._plan import Plan
+
+
+def base(plan: Plan) -> Any:
+    """Returns the model that the trainer was given, loading a name as TRL does."""
+    model = plan.given["model"]
+    if not _loading.is_name(model):
+        return model
+    transformers = import_module("transformers")
+    keys = {"dtype": _loading.dtype(plan), "revision": _revision(plan), "trust_remote_code": False}
+    if config := _loading.quantization(plan):
+        keys["quantization_config"] = transformers.BitsAndBytesConfig(**config) if isinstance(config, dict) else config
+    if plan.kind != "reward":
+        return transformers.AutoModelForCausalLM.from_pretrained(model, **keys)
+    transformers.set_seed(plan.args.seed)
+    return transformers.AutoModelForSequenceClassification.from_pretrained(model, num_labels=1, **keys)
+
+
+def tokenizer(plan: Plan) -> Any:
+    """Loads the model's own tokenizer."""
+    model = plan.given["model"]
+    name = model if _loading.is_name(model) else model.name_or_path
+    loaded = import_module("transformers").AutoTokenizer.from_pretrained(name, revision=_revision(plan), trust_remote_code=False)
+    loaded.pad_token = loaded.pad_token or loaded.eos_token
+    return loaded
+
+
+def _revision(plan: Plan) -> str:
+    return (plan.args.model_init_kwargs or {}).get("revision") or "main"
+
+
+def with_new_adapter(model: Any, plan: Plan) -> Any:
+    """Applies the trainer's peft_config, if any."""
+    if (given := plan.given.get("peft_config")) is None:
+        return model
+    peft = import_module("peft")
+    config = peft.LoraConfig(**given) if isinstance(given, dict) else copy.deepcopy(given)
+    config.task_type = "SEQ_CLS" if plan.kind == "reward" else "CAUSAL_LM"
+    import_module("transformers").set_seed(plan.args.seed)
+    return peft.get_peft_model(model, config)
+
+
+def updated(model: Any, export: Path) -> Any:
+    """Copies exported weights into a model in place. Returns it, or the PeftModel that now wraps it."""
+    if (export / "generation_config.json").exists() and model.can_generate():
+        model.generation_config.eos_token_id = type(model.generation_config).from_pretrained(export).eos_token_id
+    if not (export / "adapter_config.json").exists():
+        inner = getattr(model, "_orig_mod", model)  # torch.compile's wrapper
+        # from_pretrained knows which stored tensors are tied, renamed or fused in memory.
+        trained = type(inner).from_pretrained(export, dtype=inner.dtype)
+        inner.load_state_dict(trained.state_dict())
+        inner.config.get_text_config().pad_token_id = trained.config.get_text_config().pad_token_id
+        return model
+    peft = import_module("peft")
+    if not _loading.is_peft(model):
+        return peft.PeftModel.from_pretrained(model, str(export), is_trainable=True)
+    peft.set_peft_model_state_dict(model, peft.load_peft_weights(str(export)), model.active_adapters[0])
+    return model
+
+
+def update_tokenizer(given: Any, export: Path) -> None:
+    """Gives a tokenizer the chat template and special tokens that the model was trained with."""
+    own = getattr(given, "tokenizer", given)
+    trained = type(own).from_pretrained(export)
+    own.chat_template, own.eos_token = trained.chat_template, trained.eos_token
+    own.pad_token = trained.pad_token or trained.eos_token

@@ -1,0 +1,175 @@
+"""The model of a trainer: its files before and after training, and the objects that a script holds of it."""
+
+from __future__ import annotations
+
+import fnmatch
+import importlib.util
+import os
+import shutil
+import tempfile
+import uuid
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from waggle._params import PathLike
+from waggle.errors import Error
+from waggle.model import Model
+from waggle.trl import _loading, _models, _objects
+from waggle.trl._folder import Folder
+from waggle.trl._plan import Plan
+
+_FULL = ("model*.safetensors*", "config.json")
+_ADAPTER = ("adapter_model.safetensors", "adapter_config.json")
+
+
+class Policy:
+    """Keeps a script's model and tokenizer objects equal to what the executors trained.
+
+    Attributes:
+        plan: The trainer's current plan, which names the model that it was given.
+        source: What the latest run started from.
+        trained: The result of that run.
+    """
+
+    def __init__(self, plan: Plan, tokenizer: Any) -> None:
+        self.plan = plan
+        self.tokenizer = tokenizer
+        self.source: _models.Source | None = None
+        self.trained: Model | None = None
+        self._object: Any = None
+        # The trained model's tokenizer and Waggle's settings, which an object does not save.
+        self._files: dict[str, bytes] = {}
+
+    @property
+    def name(self) -> str:
+        """The Hub id or folder that the given model came from."""
+        return name_of(self.plan.given["model"])
+
+    @property
+    def is_adapter(self) -> bool:
+        """Whether an adapter is trained, rather than all weights."""
+        return "peft_config" in self.plan.given or _loading.is_peft(self.plan.given["model"])
+
+    def current(self, scratch: str) -> _models.Source:
+        """Returns the files of the model as it is now. Their `adapter` is set if training is to continue one."""
+        if self._object is None and self.trained and self.source:
+            return replace(self.source, path=self.trained.path, adapter=self.plan.given.get("peft_config"))
+        model = self.plan.given["model"] if self._object is None else self._object
+        named = _loading.with_revision(self.plan, self.name) if _loading.is_name(model) else model
+        source = _models.source(named, self.tokenizer, scratch)
+        if source.frozen and (source.adapter is not None or not self.is_adapter):
+            raise Error(
+                f"Invalid model: {source.frozen[0]} is frozen (all weights or a whole adapter are trained;"
+                " pass peft_config, or load an adapter with is_trainable=True)"
+            )
+        return source
+
+    def adopt(self, trained: Model) -> None:
+        """Takes a run's result, and updates the objects that the script holds, as training in TRL does."""
+        given = self.plan.given["model"]
+        held = given if self._object is None and not _loading.is_name(given) else self._object
+        # If updating fails, saving must still write the trained weights.
+        self.trained, self._object = trained, None
+        self._update(held)
+
+    def load(self) -> Any:
+        """Returns the model as a transformers or PEFT object; without those libraries, one that can only be saved."""
+        if not all(map(importlib.util.find_spec, ("torch", "transformers"))):
+            return _WithoutTorch(self)
+        if self._object is None and self.trained:
+            self._update(_objects.base(self.plan))
+        elif self._object is None:
+            self._object = _objects.with_new_adapter(_objects.base(self.plan), self.plan)
+        return self._object
+
+    def load_tokenizer(self) -> Any:
+        """Returns the tokenizer that was given, or else loads the model's."""
+        if self.tokenizer is None:
+            self.tokenizer = _objects.tokenizer(self.plan)
+            self._update(None)
+        return self.tokenizer
+
+    def _update(self, model: Any) -> None:
+        is_changed = self.tokenizer is not None and any(map(self.plan.is_set, ("eos_token", "pad_token", "chat_template_path")))
+        if self.trained is None or (model is None and not is_changed):
+            return
+        with tempfile.TemporaryDirectory() as name:
+            export = Path(name)
+            self._export(self.trained.path, export)
+            if is_changed:
+                _objects.update_tokenizer(self.tokenizer, export)
+            if model is not None:
+                self._object = _objects.updated(model, export)
+                small = (file for file in export.iterdir() if file.is_file() and not _matches(file.name, _FULL + _ADAPTER))
+                self._files = {file.name: file.read_bytes() for file in small}
+
+    def save(self, target: Folder, checkpoint: Folder | None = None) -> None:
+        """Writes the model, or that of a checkpoint, into a folder that may hold other files and an earlier model."""
+        if self.is_adapter and self.starts_from(target):
+            raise Error(f"Cannot save the adapter to {target}: that folder holds its base model (choose another)")
+        with target.adding() as local:
+            if checkpoint:
+                self._export((checkpoint / "policy").uri, local)
+            elif self._object is None and self.trained:
+                self._export(self.trained.path, local)
+            else:
+                self._save_object(local)
+            written = set(os.listdir(local))
+        # transformers would prefer an earlier single file to new shards, and combine an adapter with any full weights.
+        if stale := [name for name in target.names() if _matches(name, _FULL + _ADAPTER) and name not in written]:
+            aside = target / f"replaced-{uuid.uuid4().hex[:8]}"
+            for name in stale:
+                target.copy(name, aside)
+                target.delete(name)
+            print(f"hint: moved {', '.join(stale)} of an earlier model to {aside}")
+
+    def starts_from(self, folder: Folder) -> bool:
+        """Returns whether the given model was read from a folder."""
+        return bool(self.name) and Folder.at(self.name) == folder
+
+    def _save_object(self, local: Path) -> None:
+        """The script may have edited the object since training, such as its generation_config."""
+        if isinstance(model := self.load(), _WithoutTorch):
+            raise Error("Cannot save the model: it has not been trained (call train first)")
+        for name, content in self._files.items():
+            (local / name).write_bytes(content)
+        model.save_pretrained(str(local))
+        self.load_tokenizer().save_pretrained(local)
+
+    def _export(self, path: str, local: Path) -> None:
+        dtype = _loading.dtype(self.plan).replace("auto", "base")
+        if self.is_adapter:
+            # PEFT holds adapters in float32, and TRL casts those of a quantized model.
+            dtype = "bfloat16" if _loading.quantization(self.plan) and self.plan.args.bf16 else "float32"
+        export = local / "export"
+        Model(path).save(f"file:{export}", dtype=dtype, adapter_only=self.is_adapter)
+        for file in export.iterdir():
+            if file.name != "metadata" and not file.name.startswith("."):
+                file.rename(local / file.name)
+        shutil.rmtree(export)
+        if self.is_adapter and self.source and self.source.original:
+            _models.rebase(local, self.source.original)
+
+
+class _WithoutTorch:
+    """Stands for trainer.model where transformers cannot load one."""
+
+    def __init__(self, policy: Policy) -> None:
+        self._policy = policy
+
+    def save_pretrained(self, save_directory: PathLike) -> None:
+        """Does what the trainer's save_model does."""
+        self._policy.save(Folder.at(save_directory))
+
+    def __getattr__(self, name: str) -> Any:
+        raise AttributeError(f"Cannot use trainer.model.{name}: it needs torch and transformers (or use trainer.spark_model)")
+
+
+def name_of(model: Any) -> str:
+    """Returns the Hub id or folder of a model or model object; empty if it has none."""
+    return str(os.fspath(model) if _loading.is_name(model) else getattr(model, "name_or_path", ""))
+
+
+def _matches(name: str, patterns: tuple[str, ...]) -> bool:
+    return any(fnmatch.fnmatch(name, pattern) for pattern in patterns)

@@ -1,0 +1,44 @@
+"""Reward functions, reward models, tools and environments."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from waggle.trl import _models
+from waggle.trl._fields import honored
+from waggle.trl._loading import is_name
+from waggle.trl._plan import Plan
+
+FIELDS = (
+    honored("reward_weights", "`composer.weights`"),
+    honored("max_tool_calling_iterations", "`environment.max-tool-calling-iterations`; if unset, an episode has up to 10 turns"),
+)
+
+
+def translate(plan: Plan) -> None:
+    """Sets the weights, tools and environment."""
+    if not plan.is_online:
+        return
+    count = len(_listed(plan, "reward_funcs"))
+    if plan.args.reward_weights is not None and len(plan.args.reward_weights) != count:
+        plan.refuse("reward_weights", f"must have one weight for each of {count} reward functions")
+    if len(_listed(plan, "reward_processing_classes")) not in (0, count):
+        plan.refuse("reward_processing_classes", f"must have one entry for each of {count} reward functions")
+    plan.keywords["reward_weights"] = plan.args.reward_weights
+    if agent := {name: plan.given[name] for name in ("tools", "environment_factory") if plan.given.get(name)}:
+        plan.keywords.update(agent, max_tool_calling_iterations=plan.args.max_tool_calling_iterations)
+
+
+def rewards(plan: Plan, scratch: str) -> list[Any]:
+    """Returns the estimator's rewards. A reward model that was changed in memory is saved in the scratch folder."""
+    functions = _listed(plan, "reward_funcs")
+    tokenizers = _listed(plan, "reward_processing_classes") or [None] * len(functions)
+    return [
+        _models.source(reward, tokenizer, scratch).path if is_name(reward) or hasattr(reward, "save_pretrained") else reward
+        for reward, tokenizer in zip(functions, tokenizers, strict=True)
+    ]
+
+
+def _listed(plan: Plan, name: str) -> list[Any]:
+    value = plan.given.get(name, [])
+    return list(value) if isinstance(value, list | tuple) else [value]

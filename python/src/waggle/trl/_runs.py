@@ -1,0 +1,119 @@
+"""The run folders in an output_dir (run, run-2, …), and how a training finds the one to resume."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+from waggle._jvm import java, translated
+from waggle._params import PathLike, plain
+from waggle._tables import any_session
+from waggle.errors import Error
+from waggle.trl._folder import Folder, storage
+from waggle.trl._models import Source
+from waggle.trl._plan import Plan
+
+# In a checkpoint-N: the run and the step that it was exported from.
+_ORIGIN = "run.json"
+# In a run folder, which may hold only hidden files before its run starts.
+_SETTINGS = ".trl-settings.json"
+_LENGTH = ("phases[0].steps", "phases[0].passes")
+# Code has no stable text, and trackers' names often hold the time.
+_NOT_COMPARED = ("tools", "environment_factory", "report_to", "trackers")
+
+
+def _numbered(output: Folder) -> dict[int, Folder]:
+    matches = filter(None, (re.fullmatch(r"run(?:-(\d+))?", name) for name in output.names()))
+    return {int(match[1] or 1): output / match[0] for match in matches if "recipe.yaml" in (output / match[0]).names()}
+
+
+def _next(output: Folder) -> Folder:
+    last = max(_numbered(output), default=0)
+    return output / (f"run-{last + 1}" if last else "run")
+
+
+def create(output: Folder, plan: Plan, start: Source) -> Folder:
+    """Returns the folder of a new run, and records what resuming it needs."""
+    run = _next(output)
+    model = {"path": start.path, "name": start.name, "original": start.original, "adapter": start.adapter and True}
+    run.write(_SETTINGS, {"model": model, "settings": _settings(plan)})
+    return run
+
+
+def source(run: Folder) -> Source:
+    """Returns the model that a run started from."""
+    return Source(**run.read(_SETTINGS)["model"])
+
+
+def register(export: Folder, run: Folder, step: int) -> None:
+    """Links a checkpoint-N to its run, and deletes the run's other exports whose steps it no longer keeps."""
+    export.write(_ORIGIN, {"run": run.name, "step": step})
+    output, kept = export.parent, steps(run)
+    for name in output.names():
+        origin = re.fullmatch(r"checkpoint-\d+", name) and (output / name).read(_ORIGIN)
+        if origin and origin["run"] == run.name and origin["step"] not in kept:
+            output.delete(name)
+
+
+def steps(run: Folder) -> list[int]:
+    """Returns the steps that have a complete checkpoint, in ascending order."""
+    files, checkpoint = storage(), java(any_session()).org.waggle.common.checkpoint
+    with translated():
+        store = checkpoint.CheckpointStore(files, files.qualified((run / "checkpoints").uri))
+        return [manifest.step() for manifest in store.list()]
+
+
+def checkpoint(run: Folder, step: int) -> Folder:
+    """Returns the folder of a step's checkpoint."""
+    return run / "checkpoints" / f"step-{step:06d}"
+
+
+def find(output: Folder, start: bool | PathLike) -> tuple[Folder, int]:
+    """Returns the run and the step that a value of resume_from_checkpoint stands for."""
+    folder = output if isinstance(start, bool) else Folder.at(start)
+    if origin := folder.read(_ORIGIN):
+        run = folder.parent / origin["run"]
+        if origin["step"] not in steps(run):
+            raise Error(f"Cannot resume from {folder}: its optimizer state in {run} is gone (pass the folder as model instead)")
+        return run, origin["step"]
+    for run in [*(run for _, run in sorted(_numbered(folder).items(), reverse=True)), folder]:
+        if _SETTINGS in run.names() and (saved := steps(run)):
+            return run, saved[-1]
+    raise Error(
+        f"Cannot resume from {folder}: it has no checkpoint of waggle.trl"
+        " (remove resume_from_checkpoint; to start from the weights of another checkpoint, pass it as model)"
+    )
+
+
+def overrides(run: Folder, plan: Plan) -> list[str]:
+    """Returns the overrides that give a stored run the plan's length. Raises Error if the plan differs in more."""
+    stored, wanted = run.read(_SETTINGS)["settings"], _settings(plan)
+    changed = [key for key in sorted(stored | wanted) if stored.get(key) != wanted.get(key) and key not in _LENGTH]
+    if changed:
+        changes = "; ".join(f"{key} was {stored.get(key)}, and is now {wanted.get(key)}" for key in changed)
+        raise Error(
+            f"Cannot resume {run} with other settings: {changes}"
+            " (only max_steps and num_train_epochs may change; or pass a checkpoint as model)"
+        )
+    return [f"{key}={wanted[key]}" for key in _LENGTH if key in wanted]
+
+
+def continued(output: Folder, run: Folder, step: int) -> Folder:
+    """Returns the last run of output_dir, ending at a run's step. That may be a copy, since resuming discards later steps."""
+    saved, runs = steps(run), _numbered(output)
+    if step == saved[-1] and run == runs.get(max(runs, default=0)):
+        return run
+    copy = _next(output)
+    for earlier in saved[: saved.index(step) + 1]:
+        (run / "checkpoints").copy(checkpoint(run, earlier).name, copy / "checkpoints")
+    # The recipe makes the folder a run, so it comes last.
+    for name in sorted(set(run.names()) - {"checkpoints", "lease"}, key=lambda name: name == "recipe.yaml"):
+        run.copy(name, copy)
+    return copy
+
+
+def _settings(plan: Plan) -> Any:
+    values = {"trainer": plan.kind} | plan.keywords | plan.settings | (plan.args.recipe_settings or {})
+    compared = {key: value for key, value in values.items() if not key.startswith(_NOT_COMPARED)}
+    return json.loads(json.dumps(plain(compared), default=str))

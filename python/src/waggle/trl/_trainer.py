@@ -1,0 +1,211 @@
+"""What the five trainers share: a config becomes an estimator, which is fitted in a run folder below output_dir."""
+
+from __future__ import annotations
+
+import dataclasses
+import inspect
+from collections.abc import Callable, Mapping
+from pathlib import PurePath
+from typing import Any
+
+from waggle._jvm import is_running
+from waggle._params import PathLike
+from waggle._training import resumed
+from waggle._trl import unknown_keywords
+from waggle.errors import Error
+from waggle.estimator import Method
+from waggle.model import Model
+from waggle.trl import _data, _evaluation, _foreign, _loading, _logs, _reward_funcs, _runs, _table
+from waggle.trl._accelerator import Accelerator
+from waggle.trl._configs import CONFIGS
+from waggle.trl._flow import Flow
+from waggle.trl._models import Source
+from waggle.trl._outputs import Outputs
+from waggle.trl._plan import Plan
+from waggle.trl._policy import Policy, name_of
+from waggle.trl._state import TrainOutput
+
+
+class Trainer(Outputs):
+    """A TRL trainer that trains in the running Spark session, or else in a new local one.
+
+    A dataset may also be a Spark or pandas DataFrame or a list of dicts, and peft_config a dict of LoraConfig's keys.
+    As in earlier releases of TRL, `tokenizer` stands for processing_class, and config fields may be given as keywords.
+
+    Raises:
+        waggle.Error: With all arguments and fields that cannot be honored. It is also a ValueError.
+    """
+
+    is_fsdp_enabled = is_deepspeed_enabled = False
+
+    def __init__(self, arguments: Mapping[str, Any]) -> None:
+        """Takes the local variables of a subclass's constructor."""
+        given = {name: value for name, value in arguments.items() if name not in ("self", "__class__")}
+        former = given.pop("former")
+        self._tokenizer = given["processing_class"] = former.pop("tokenizer", given["processing_class"])
+        config = CONFIGS[self._kind]
+        if unknown := [name for name in former if name not in inspect.signature(config).parameters]:
+            raise unknown_keywords(type(self).__name__, unknown, given, "not an argument of current TRL; remove it")
+        folder = f"{PurePath(name_of(given['model'])).name}-{config.__name__.removesuffix('Config')}"
+        args, unknown = _foreign.config(self._kind, given.pop("args") or config(folder))
+        self.args = dataclasses.replace(args, **former) if former else args
+        self.train_dataset, self.eval_dataset = given.pop("train_dataset"), given.pop("eval_dataset")
+        self.accelerator = Accelerator()
+        self._given = given
+        plan = self._translate(self.eval_dataset)
+        for name in unknown:
+            plan.refuse(name, f"not a field of {config.__name__} in current TRL; remove it")
+        _loading.check_reference(plan)
+        plan.check()
+        self._listed: set[str] = set()
+        self._policy = Policy(plan, self._tokenizer)
+        self._init_events(self._kind, given["callbacks"])
+
+    @property
+    def model(self) -> Any:
+        """The model as a transformers or PEFT object, with the trained weights. A name is loaded on first use."""
+        if self._running:
+            raise Error("Cannot use trainer.model during training: the weights are on the executors (call save_model)")
+        return self._policy.load()
+
+    @model.setter
+    def model(self, model: Any) -> None:
+        self._given.update(model=model, peft_config=None)
+        self._policy = Policy(self._translate(self.eval_dataset), self._policy.load_tokenizer())
+
+    @property
+    def processing_class(self) -> Any:
+        """The tokenizer. If none was given, transformers loads the model's on first use."""
+        return self._policy.load_tokenizer()
+
+    @processing_class.setter
+    def processing_class(self, tokenizer: Any) -> None:
+        self._tokenizer = self._policy.tokenizer = self._given["processing_class"] = tokenizer
+
+    tokenizer = processing_class
+
+    @property
+    def spark_model(self) -> Model:
+        """The trained model for batch inference on DataFrames, with the run's metrics and rollouts."""
+        if self._policy.trained is None:
+            raise Error("Cannot use trainer.spark_model: the model has not been trained (call train first)")
+        return self._policy.trained
+
+    def is_world_process_zero(self) -> bool:
+        """Returns True: the script runs only on the driver."""
+        return True
+
+    is_local_process_zero = is_world_process_zero
+
+    def train(self, resume_from_checkpoint: bool | PathLike | None = None) -> TrainOutput:
+        """Trains, and updates the model object if the script holds one. Another call continues from the trained weights.
+
+        Args:
+            resume_from_checkpoint: True for the latest checkpoint in output_dir, or a checkpoint-N folder. The run
+                continues with its stored data and reward functions; of its settings, only the length may change.
+        """
+        plan = self._checked_plan(self.eval_dataset)
+        if self.args.push_to_hub:
+            self._open_repository()
+        start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
+        flow, run = self._resuming(plan, start) if start else self._starting(plan)
+        try:
+            trained = run()
+        except (Error, KeyboardInterrupt):
+            # In a notebook, the next cell saves what has been trained.
+            if flow.step and is_running() and _runs.steps(self._run):
+                self._policy.adopt(Model(self._run.uri))
+            raise
+        self._policy.adopt(trained)
+        return flow.end()
+
+    def _starting(self, plan: Plan) -> tuple[Flow, Callable[[], Model]]:
+        if self._policy.trained is not None and getattr(self.args, "beta", 0) != 0:
+            raise Error(
+                "Cannot train again: the reference model would change (raise num_train_epochs or max_steps and pass"
+                " resume_from_checkpoint=True, or create another trainer)"
+            )
+        source = self._policy.current(self._scratch)
+        estimator, data = self._estimator(plan, source, self.train_dataset, self.eval_dataset)
+        flow = self._flow(self._measure(self.eval_dataset) if self.args.eval_on_start else None)
+        self._policy.source, self._run = source, _runs.create(self._output, plan, source)
+        return flow, lambda: estimator._fit(data.train, self._run.uri, data.held_out, follow=flow.follow)
+
+    def _resuming(self, plan: Plan, start: bool | PathLike) -> tuple[Flow, Callable[[], Model]]:
+        run, step = _runs.find(self._output, start)
+        overrides = _runs.overrides(run, plan)
+        self._policy.source, self._run = _runs.source(run), _runs.continued(self._output, run, step)
+        print(f"hint: resuming with the model, data and reward functions that {run} stored")
+        flow = self._flow()
+        return flow, lambda: resumed(self._run.uri, overrides, flow.follow)
+
+    def evaluate(self, eval_dataset: Any = None, ignore_keys: object = None, metric_key_prefix: str = "eval") -> dict[str, float]:
+        """Evaluates the model as it is now, logs the metrics and returns them by TRL's names.
+
+        Args:
+            eval_dataset: By default the trainer's. Of a dict of datasets, each name is added to the prefix.
+            ignore_keys: Unused, since no model outputs are gathered.
+        """
+        dataset = self.eval_dataset if eval_dataset is None else eval_dataset
+        if isinstance(dataset, Mapping):
+            results = [self.evaluate(one, None, f"{metric_key_prefix}_{name}") for name, one in dataset.items()]
+            return {name: value for result in results for name, value in result.items()}
+        if self._running is None:
+            return self._evaluated(_logs.evaluation(self._kind, self._measure(dataset), metric_key_prefix))
+        if dataset is not self.eval_dataset:
+            raise Error("Cannot evaluate another dataset during training (pass it as eval_dataset, or evaluate it afterwards)")
+        return self._evaluated(self._running.evaluate(metric_key_prefix))
+
+    def _measure(self, dataset: Any) -> dict[str, float]:
+        if dataset is None:
+            raise Error("Missing value: eval_dataset (pass it to the trainer or to evaluate)")
+        plan, policy = self._checked_plan(dataset), self._policy
+        source = policy.source if policy.trained and policy.source else policy.current(self._scratch)
+        estimator, data = self._estimator(plan, source, dataset, dataset)
+        return _evaluation.evaluate(estimator, data.held_out, run=policy.trained.path if policy.trained else None)
+
+    @property
+    def _scratch(self) -> str:
+        """Where changed model objects are saved. transformers writes only local folders."""
+        return str(self._output / "inputs") if self._output.is_local else "waggle-inputs"
+
+    def _translate(self, eval_dataset: Any) -> Plan:
+        # Scripts assign to fields after creating a config.
+        CONFIGS[self._kind].__post_init__(self.args)
+        plan = _table.translate(self._kind, self.args, train_dataset=self.train_dataset, eval_dataset=eval_dataset, **self._given)
+        if self.train_dataset is None and "environment_factory" not in plan.given:
+            plan.refuse("train_dataset", "is required")
+        unused = list(_foreign.unused_overrides(self))
+        if type(self).evaluate is not Trainer.evaluate and self.args.eval_strategy != "no":
+            unused.append("evaluate")
+        for name in unused:
+            plan.refuse(
+                f"{type(self).__name__}.{name}",
+                "the training loop runs in the JVM and would not use it; use a config field, recipe_settings or a callback,"
+                " and make helper methods functions",
+            )
+        return plan
+
+    def _checked_plan(self, eval_dataset: Any) -> Plan:
+        plan = self._translate(eval_dataset)
+        plan.check()
+        if unlisted := set(plan.ignored) - self._listed:
+            print(f"hint: these have no effect in Waggle: {', '.join(sorted(unlisted))}")
+            self._listed |= unlisted
+        self._policy.plan = plan
+        return plan
+
+    def _estimator(self, plan: Plan, source: Source, train_dataset: Any, eval_dataset: Any) -> tuple[Method, _data.Data]:
+        has_environment = "environment_factory" in plan.given
+        data = _data.prepare(
+            self._kind,
+            self.args,
+            train_dataset,
+            eval_dataset,
+            formatting_func=plan.given.get("formatting_func"),
+            has_environment=has_environment,
+        )
+        keywords = plan.keywords | ({} if source.adapter is None else {"lora": None})
+        settings = data.settings | plan.settings | ({} if source.adapter is None else {"models.policy.adapter": "kept"})
+        rewards = _reward_funcs.rewards(plan, self._scratch)
+        return self._method(source.path, rewards or None, settings | (plan.args.recipe_settings or {}), **keywords), data

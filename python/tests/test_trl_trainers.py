@@ -1,0 +1,79 @@
+"""What a TRL script finds in output_dir and in its model objects after training."""
+
+import json
+from pathlib import Path
+
+import pytest
+import torch
+import waggle
+from peft import LoraConfig, PeftModel
+from safetensors.torch import load_file
+from transformers import AutoModelForCausalLM
+from waggle.trl import DPOConfig, DPOTrainer, RewardConfig, RewardTrainer, SFTConfig, SFTTrainer
+
+pytestmark = pytest.mark.usefixtures("spark")
+
+BASE = str(Path(__file__).parents[2] / "driver/src/test/resources/reward-models/base")
+TEXTS = [{"text": f"{n} and one is {n + 1}"} for n in range(4)]
+PAIRS = [{"prompt": f"Is {n} small?", "chosen": " yes", "rejected": " no"} for n in range(4)]
+FAST = {"max_steps": 1, "per_device_train_batch_size": 4, "learning_rate": 1e-2, "bf16": False, "save_strategy": "no"}
+
+
+def test_checkpoints_resume_and_a_rerun_loses_nothing(tmp_path):
+    def trainer(peft_config=None, **keys):
+        saving = {"max_steps": 3, "save_strategy": "steps", "save_steps": 1, "save_total_limit": 2}
+        args = SFTConfig(tmp_path, model_init_kwargs={"dtype": torch.bfloat16}, **FAST | saving | keys)
+        return SFTTrainer(BASE, args, train_dataset=TEXTS, peft_config=peft_config)
+
+    with pytest.raises(waggle.Error, match="has no checkpoint"):
+        trainer().train(resume_from_checkpoint=True)
+    first = trainer()
+    first.save_metrics("train", first.train().metrics)
+    first.save_model()
+    weights = (tmp_path / "model.safetensors").read_bytes()
+    assert sorted(folder.name for folder in tmp_path.glob("checkpoint-*")) == ["checkpoint-2", "checkpoint-3"]
+    assert AutoModelForCausalLM.from_pretrained(tmp_path).dtype == torch.bfloat16
+    assert json.loads((tmp_path / "all_results.json").read_text())["train_loss"] > 0
+    assert first.model.model.norm.weight.equal(load_file(tmp_path / "checkpoint-3/model.safetensors")["model.norm.weight"])
+
+    with pytest.raises(waggle.Error, match="seed was 42, and is now 1"):
+        trainer(seed=1).train(resume_from_checkpoint=True)
+    second = trainer()
+    assert second.train(resume_from_checkpoint=tmp_path / "checkpoint-2").global_step == 3
+    second.save_model()
+    assert (tmp_path / "model.safetensors").read_bytes() == weights
+
+    third = trainer(LoraConfig(), **FAST)
+    third.train()
+    third.save_model()
+    assert [file.name for file in tmp_path.glob("*.safetensors")] == ["adapter_model.safetensors"]
+    assert next(tmp_path.glob("replaced-*/model.safetensors")).read_bytes() == weights
+    assert sorted(folder.name for folder in tmp_path.glob("run*")) == ["run", "run-2", "run-3"]
+
+
+def test_a_model_object_is_trained_in_place(tmp_path):
+    model, reference = (AutoModelForCausalLM.from_pretrained(BASE, dtype="float32") for _ in range(2))
+    trainer = DPOTrainer(model, reference, DPOConfig(tmp_path, **FAST), train_dataset=PAIRS, peft_config=LoraConfig())
+    tokens = torch.tensor([[5, 6, 7]])
+
+    trainer.train()
+    trainer.save_model()
+
+    assert not model(tokens).logits.allclose(reference(tokens).logits)
+    assert model(tokens).logits.equal(PeftModel.from_pretrained(reference, tmp_path)(tokens).logits)
+    trainer.model = trainer.model.merge_and_unload()
+    trainer.save_model(tmp_path / "merged")
+    assert AutoModelForCausalLM.from_pretrained(tmp_path / "merged")(tokens).logits.allclose(model(tokens).logits, atol=1e-5)
+
+
+def test_a_model_that_the_script_loaded_from_the_trainer_gets_adapter_and_head(tmp_path):
+    trainer = RewardTrainer(BASE, RewardConfig(tmp_path, **FAST), train_dataset=PAIRS, peft_config=LoraConfig())
+    model, tokenizer = trainer.model, trainer.processing_class
+
+    def score(text):
+        return model(**tokenizer(text + tokenizer.eos_token, return_tensors="pt")).logits.item()
+
+    trainer.train()
+
+    margins = [score(pair["prompt"] + pair["chosen"]) - score(pair["prompt"] + pair["rejected"]) for pair in PAIRS]
+    assert trainer.evaluate(PAIRS)["eval_margin"] == pytest.approx(sum(margins) / len(PAIRS), abs=1e-4)
