@@ -142,8 +142,10 @@ def test_training_lowers_the_loss_and_exports(waggle, name, folder, from_base, m
         margins = signed if method == "verifier" else signed.sum(1)
         assert losses[0] == pytest.approx(-margins.sigmoid().log().mean().item(), abs=TOLERANCE)
     rows = ROWS + OVERLONG[1:2]
-    actual = scores(waggle, run, rows)
-    assert actual == scores(waggle, exported, rows) == expected(load(name, exported), exported, rows, mode)
+    actual, of_export = scores(waggle, run, rows), scores(waggle, exported, rows)
+    assert actual == expected(load(name, exported), exported, rows, mode) == of_export
+    # A run computes its adapter beside the base, which rounds differently from the merged export.
+    assert adapter == "lora" or actual == of_export
     if adapter == "lora":
         checkpoint = run / "checkpoints" / "step-000003" / "rm"
         assert actual == expected(
