@@ -34,17 +34,17 @@ def write(
     name: str,
     base_model: str,
     method: str,
+    is_adapter: bool,
     dataset_name: str | None = None,
     tags: str | Sequence[str] | None = None,
     license: str | None = None,
 ) -> None:
-    """Writes README.md beside a saved model. The Hub accepts only its own ids in metadata, so local paths are left out.
+    """Writes README.md into a folder. The Hub accepts only its own ids in metadata, so local paths are left out.
 
     Args:
         name: The model's Hub id or folder name.
         method: Waggle's name of the method, such as "sft" or "reward-model".
     """
-    is_adapter = Path(folder, "adapter_config.json").exists()
     base, dataset = _hub_id(base_model), _hub_id(dataset_name)
     task = "text-classification" if method == "reward-model" else "text-generation"
     metadata = ModelCardData(

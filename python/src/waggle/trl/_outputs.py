@@ -99,7 +99,9 @@ class Outputs(Events):
 
     def _write_card(self, folder: str, model_name: str | None = None, **card: Any) -> None:
         name = model_name or self.hub_model_id or self._repository
-        _card.write(folder, name=name, base_model=self._policy.name, method=self._method.name, **card)
+        _card.write(
+            folder, name=name, base_model=self._policy.name, method=self._method.name, is_adapter=self._policy.is_adapter, **card
+        )
 
     @property
     def _repository(self) -> str:

@@ -1,0 +1,118 @@
+"""push_to_hub, with huggingface_hub's own client and a Hub on loopback."""
+
+import base64
+import json
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+import waggle
+from huggingface_hub import ModelCard, constants
+from waggle.trl import SFTConfig, SFTTrainer
+
+TINY = Path(__file__).parents[2] / "executor/src/test/resources/golden/models/llama-tied"
+TOKEN = "hf_of_the_test"
+
+
+class Hub(BaseHTTPRequestHandler):
+    """Serves the repository me/tuned. Weights are uploaded by Git LFS."""
+
+    def answer(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        is_allowed = self.command == "PUT" or self.headers.get("Authorization") == f"Bearer {TOKEN}"
+        reply = json.dumps(self.reply(body) if is_allowed else {"error": "Invalid credentials"}).encode()
+        self.send_response(200 if is_allowed else 401)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(reply)))
+        self.end_headers()
+        self.wfile.write(reply)
+
+    do_GET = do_POST = do_PUT = answer  # noqa: N815 (the base class's names)
+
+    def reply(self, body):
+        hub, route = self.server, self.path.partition("?")[0].removeprefix("/api/models/me/tuned").split("/")[1:]
+        match route:
+            case ["api", "repos", "create"]:
+                asked = json.loads(body)
+                if hub.private is None:
+                    hub.private = bool(asked.get("private")) or asked.get("visibility") == "private"
+                return {"url": f"{hub.url}/me/{asked['name']}"}
+            case ["tree", _]:
+                return [{"type": "file", "path": name, "size": len(data), "oid": "0"} for name, data in hub.files.items()]
+            case ["preupload", _]:
+                modes = {True: "lfs", False: "regular"}
+                paths = [file["path"] for file in json.loads(body)["files"]]
+                return {"files": [{"path": p, "uploadMode": modes[p.endswith("tensors")], "shouldIgnore": False} for p in paths]}
+            case [*_, "objects", "batch"]:
+                objects = json.loads(body)["objects"]
+                return {"objects": [one | {"actions": {"upload": {"href": f"{hub.url}/lfs/{one['oid']}"}}} for one in objects]}
+            case ["lfs", oid]:
+                hub.blobs[oid] = body
+            case ["branch", branch]:
+                hub.branches.add(branch)
+            case ["commit", branch]:
+                assert branch in hub.branches
+                for line in map(json.loads, body.splitlines()):
+                    self.commit(branch, line["key"], line["value"])
+                return {"commitOid": "1" * 40, "commitUrl": f"{hub.url}/me/tuned/commit/{'1' * 40}"}
+        return {"id": "me/tuned", "private": hub.private}
+
+    def commit(self, branch, kind, value):
+        hub = self.server
+        if kind == "header":
+            hub.commits.append((branch, value["summary"]))
+        elif kind == "deletedFile":
+            del hub.files[value["path"]]
+        else:
+            hub.files[value["path"]] = hub.blobs[value["oid"]] if kind == "lfsFile" else base64.b64decode(value["content"])
+
+
+@pytest.fixture
+def hub(monkeypatch):
+    with ThreadingHTTPServer(("127.0.0.1", 0), Hub) as server:
+        url = f"http://127.0.0.1:{server.server_port}"
+        vars(server).update(url=url, private=None, files={}, blobs={}, branches={"main"}, commits=[])
+        for name, value in {"ENDPOINT": url, "HF_HUB_OFFLINE": False, "HF_HUB_DISABLE_XET": True}.items():
+            monkeypatch.setattr(constants, name, value)
+        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+def trainer(folder, **fields):
+    args = SFTConfig(str(folder / "tuned"), max_steps=1, bf16=False, push_to_hub=True, **{"hub_token": TOKEN} | fields)
+    return SFTTrainer(str(TINY), args, train_dataset=[{"text": "a confidential row"}], peft_config={"r": 2})
+
+
+@pytest.mark.usefixtures("spark")
+def test_the_model_and_its_card_replace_an_earlier_upload(hub, tmp_path):
+    hub.files |= {"model.safetensors": b"earlier weights", "LICENSE": b"kept"}
+    tuning = trainer(tmp_path, hub_private_repo=True)
+    tuning.train()
+
+    commit = tuning.push_to_hub(revision="v2", dataset_name="me/rows", tags="mine")
+
+    assert commit.oid == "1" * 40 and hub.private
+    assert hub.commits == [("main", "Training in progress, step 1"), ("v2", "End of training")]
+    assert hub.files.pop("LICENSE") == b"kept"
+    assert {"adapter_config.json", "adapter_model.safetensors", "tokenizer.json", "README.md"} <= set(hub.files)
+    assert hub.files == {name: (tmp_path / "tuned" / name).read_bytes() for name in hub.files if "/" not in name}
+    card = ModelCard(hub.files["README.md"].decode()).data
+    assert (card.library_name, card.base_model, card.datasets) == ("peft", None, ["me/rows"])
+    assert card.tags == ["waggle", "sft", "mine"]
+    assert not [file for file in tmp_path.rglob("*") if file.is_file() and TOKEN.encode() in file.read_bytes()]
+
+
+@pytest.mark.usefixtures("spark")
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [({"hub_token": "hf_wrong"}, "Invalid credentials .*hf auth login"), ({"hub_private_repo": True}, "exists and is public")],
+)
+def test_a_push_that_cannot_work_is_refused_before_training(hub, fields, message, tmp_path):
+    hub.private = False
+
+    with pytest.raises(waggle.Error, match=message):
+        trainer(tmp_path, **fields).train()
+
+    assert not (tmp_path / "tuned/run").exists()
