@@ -106,6 +106,17 @@ def _compare(waggle: Waggle, row: Row, name: str, expected: Callable[..., list[o
     assert _view(waggle.of_row(row), tokenizer, row) == wanted, (name, row)
 
 
+def _compare_exactly(waggle: Waggle, row: Row, name: str) -> None:
+    """Compares `preprocessing: trl`, with and without assistant-only-loss."""
+    tokenizer = tokenizer_of(name)
+    with intended("assistant-mask-of-rewritten-templates"):
+        has_mask = "messages" in row and name not in ("llama3_1_v2", "mistral_v2", "qwen3_6_v2", "qwen3_8_v2")
+    for template in (None, get_training_chat_template(tokenizer)) if has_mask else (None,):
+        wanted = shown(by_trl(row, tokenizer, template), tokenizer)
+        found = shown(waggle.as_trl(row, assistant_only=bool(template)), tokenizer)
+        assert list(map(_undated, found)) == list(map(_undated, wanted)), (name, row)
+
+
 def _omits_tool_use(row: Row, tokenizer: PreTrainedTokenizerFast) -> bool:
     other = json.loads(json.dumps(row["messages"]))
     other[1]["tool_calls"][0]["function"]["name"] = "another_name"
@@ -125,6 +136,7 @@ def test_conversations_and_their_rendered_text_have_trls_tokens(
                 _compare(waggle, row, name)
             # A template that refuses the row has been compared above.
             with suppress(TemplateError):
+                _compare_exactly(waggle, rows[-1], name)
                 if kind != "tools":
                     _compare(waggle, apply_chat_template(rows[0], tokenizer_of(name)), name)
         waggle = Waggle(spark._jvm, tokenizer_of(name), continue_final_message="true")
@@ -138,9 +150,19 @@ def test_strings_have_trls_tokens(spark: SparkSession, tables: dict[str, list[Ro
     for name in ("qwen2_5", "llama3"):
         with intended("text-prompts-get-the-template"):
             waggle = Waggle(spark._jvm, tokenizer_of(name), chat=False)
+        with_template = Waggle(spark._jvm, tokenizer_of(name))
         for rows in tables.values():
             for row in rows:
                 _compare(waggle, row, name)
+            _compare_exactly(with_template, rows[-1], name)
+        for column in ("text", "prompt"):
+            _compare_exactly(with_template, {column: "<s>starts with BOS"}, name)
+
+
+def test_a_templates_generation_blocks_are_its_assistant_mask(spark: SparkSession) -> None:
+    tokenizer = tokenizer_of("qwen3_6_v2")
+    row = {"messages": [row_cases.message(role, "🙂 水") for role in ("user", "assistant") * 2]}
+    assert Waggle(spark._jvm, tokenizer).as_trl(row, assistant_only=True) == by_trl(row, tokenizer, tokenizer.chat_template)
 
 
 def _dataset(rows: list[Row]) -> Dataset:

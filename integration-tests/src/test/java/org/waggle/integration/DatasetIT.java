@@ -164,6 +164,18 @@ class DatasetIT {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            task.max-tokens=0        | held out
+            task.truncate=keep-start | held out, 1 dropped as too long
+            """)
+    void aLongPromptIsKeptWithoutALimitButNeverLosesItsEnd(String setting, String counts) throws IOException {
+        data("sums.jsonl", sums("{\"q\": \"%d+%d=\", \"a\": %d}") + "{\"q\": \"1234567+1=\", \"a\": 1}\n");
+        String recipe = recipe("jsonl", "prompt: q, answer: a", "");
+
+        assertThat(counts(Waggle.spark("local[1]", "check", recipe, "--set", setting))).endsWith(counts);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"q": "1+1=", "a": 2}~{"q": null, "a": 2}    | sums.jsonl line 2: column 'q' is null (fix it, or set task.invalid=drop)
             {"q": "1+1=", "a": 2}~{"r": "1+1=", "a": 2}  | sums.jsonl line 2: it has no column 'q' (it has: r, a)

@@ -72,11 +72,19 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                     throw untold(i);
                 }
                 String context = whole.substring(done, turn.begin());
-                done = afterLineBreaks(whole, turn.end(), upTo(i + 1, false));
+                int end = turn.end() > turn.begin() ? turn.end() : endOfEmpty(whole, turn.begin(), i);
+                done = afterLineBreaks(whole, end, upTo(i + 1, false));
                 text.append(context).append(asLast(i, context, whole.substring(turn.begin(), done), mark));
             }
         }
         return text.append(whole, done, whole.length()).toString();
+    }
+
+    /** A turn without content still has its end-of-turn token. */
+    private int endOfEmpty(String whole, int begin, int message) {
+        String mark = String.valueOf(unused(whole));
+        String other = new Turns(tokenizer, template, with(message, mark)).altered(message + 1, message);
+        return begin + ending(other.substring(other.lastIndexOf(mark) + 1), whole.substring(begin), message);
     }
 
     /** Includes the line breaks that follow a turn even when no message does. */
@@ -100,7 +108,8 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         if (through.startsWith("\n\n</think>", trained - 1)) {
             trained++;
         }
-        return through.substring(begin, trained) + mark + through.substring(trained) + mark;
+        int end = through.startsWith(turn, begin) ? Math.max(trained, begin + turn.length()) : through.length();
+        return through.substring(begin, trained) + mark + through.substring(trained, end) + mark;
     }
 
     /** What a template writes behind the end of a turn, such as a line break, is nothing that the model says. */
