@@ -27,7 +27,7 @@ _POINTERS = {
     "top_entropy_quantile": 'set advantage="top-entropy-tokens"',
     "mask_truncated_completions": 'set advantage="mask-truncated"',
     "ref_model.*|sync_ref_model": 'the reference is the initial model, or reference={"type": "periodic", "every_steps": ...}',
-    "max_prompt_length|max_seq_length|truncation_mode": "set max_length; longer rows are dropped, not truncated",
+    "max_prompt_length|max_seq_length": "set max_length, and truncation_mode to truncate longer rows",
     "max_new_tokens|generation_kwargs|repetition_penalty": "use max_completion_length, temperature, top_p, top_k, min_p",
     "chat_template_kwargs": "add a column of that name to the data",
     "warmup_ratio": "set warmup_steps",

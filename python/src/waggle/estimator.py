@@ -120,6 +120,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     ) -> None:
         super().__init__()
         given = {"model": model, "reward": reward, "settings": settings, **keys}
+        if given.get("max_length", 0) is None:
+            given["max_length"] = 0  # As in TRL, None is no limit.
         self.setParams(**{keyword: value for keyword, value in given.items() if value is not None})
 
     @property

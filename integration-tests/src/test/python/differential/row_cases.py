@@ -4,7 +4,8 @@ from hypothesis import strategies as st
 
 from support.cli import Row
 
-_WORDS = st.sampled_from(["ice", "floats", "Größe", "水", "🙂", "12", "a\nb", '"q"', "it's", "x < y", "{z}", "\\n", "<b>"])
+# No word starts with "<": without merges, TRL would take it for the start of a generation prompt's "<think>".
+_WORDS = st.sampled_from(["ice", "floats", "Größe", "水", "🙂", "12", "a\nb", '"q"', "it's", "x < y", "{z}", "\\n", "a<b>"])
 TEXTS = st.lists(_WORDS, min_size=1, max_size=4).map(" ".join)
 # Json() features keep ten decimal places, and take a string that is valid JSON for what it spells.
 _SCALARS = st.sampled_from([None, True, 0, 2, -7, 1690876800, 2.0, 0.5, "2025-08-01", "two words", "é"])

@@ -172,7 +172,8 @@ class DatasetIT {
         data("sums.jsonl", sums("{\"q\": \"%d+%d=\", \"a\": %d}") + "{\"q\": \"1234567+1=\", \"a\": 1}\n");
         String recipe = recipe("jsonl", "prompt: q, answer: a", "");
 
-        assertThat(counts(Waggle.spark("local[1]", "check", recipe, "--set", setting))).endsWith(counts);
+        assertThat(counts(Waggle.spark("local[1]", "check", recipe, "--set", setting)))
+                .endsWith(counts);
     }
 
     @ParameterizedTest

@@ -148,7 +148,10 @@ public record PhaseExamples(
                                 probed.size() == 1
                                         ? "this example"
                                         : "%d of the first %d examples".formatted(endless, probed.size()),
-                                remedy.orElse(inspection.usesTemplate(probed.get(0)) ? "end each assistant turn with the EOS token in the chat template" : "end each row with the EOS token")))
+                                remedy.orElse(
+                                        inspection.usesTemplate(probed.get(0))
+                                                ? "end each assistant turn with the EOS token in the chat template"
+                                                : "end each row with the EOS token")))
                 .filter(hint -> endless > 0);
     }
 
