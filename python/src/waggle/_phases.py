@@ -58,6 +58,7 @@ class LabelledPhase(Method):
         early_stopping_patience: int | None = None,
         early_stopping_threshold: float | None = None,
         max_length: int | None = None,
+        truncation_mode: str | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
         save_steps: float | str | None = None,
@@ -114,7 +115,9 @@ class LabelledPhase(Method):
             load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
             early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
             early_stopping_threshold: Margin that an improvement must exceed.
-            max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
+            max_length: Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a
+                truncation mode is set.
+            truncation_mode: Truncate long rows instead of dropping them: keep_start or keep_end.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
             save_steps: Steps between checkpoints, or a fraction of all if below 1.
@@ -186,6 +189,7 @@ class PairsPhase(Method):
         early_stopping_patience: int | None = None,
         early_stopping_threshold: float | None = None,
         max_length: int | None = None,
+        truncation_mode: str | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
         save_steps: float | str | None = None,
@@ -243,7 +247,9 @@ class PairsPhase(Method):
             load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
             early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
             early_stopping_threshold: Margin that an improvement must exceed.
-            max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
+            max_length: Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a
+                truncation mode is set.
+            truncation_mode: Truncate long rows instead of dropping them: keep_start or keep_end.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
             save_steps: Steps between checkpoints, or a fraction of all if below 1.
@@ -334,6 +340,7 @@ class RlPhase(Method):
         early_stopping_patience: int | None = None,
         early_stopping_threshold: float | None = None,
         max_length: int | None = None,
+        truncation_mode: str | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
         save_steps: float | str | None = None,
@@ -414,7 +421,9 @@ class RlPhase(Method):
             load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
             early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
             early_stopping_threshold: Margin that an improvement must exceed.
-            max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
+            max_length: Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a
+                truncation mode is set.
+            truncation_mode: Truncate long rows instead of dropping them: keep_start or keep_end.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
             save_steps: Steps between checkpoints, or a fraction of all if below 1.
@@ -501,6 +510,7 @@ class SftPhase(Method):
         early_stopping_patience: int | None = None,
         early_stopping_threshold: float | None = None,
         max_length: int | None = None,
+        truncation_mode: str | None = None,
         dataset_text_field: str | None = None,
         eos_token: str | None = None,
         save_steps: float | str | None = None,
@@ -560,7 +570,9 @@ class SftPhase(Method):
             load_best_model_at_end: Make the best checkpoint the run's result, instead of the last.
             early_stopping_patience: Stop after this many evaluations without improvement; 0 never stops.
             early_stopping_threshold: Margin that an improvement must exceed.
-            max_length: Maximum length of a dataset row in tokens; longer rows are dropped and counted.
+            max_length: Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a
+                truncation mode is set.
+            truncation_mode: Truncate long rows instead of dropping them: keep_start or keep_end.
             dataset_text_field: Column that SFT trains on whole, without a chat template.
             eos_token: EOS token in place of the tokenizer's, such as <|im_end|> for a base model.
             save_steps: Steps between checkpoints, or a fraction of all if below 1.

@@ -53,7 +53,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
     quantization = param("quantization", "nf4, none, or auto for that of training or of the folder.", TypeConverters.toString)
 
     def __init__(self, path: PathLike) -> None:
-        """Opens a run's latest checkpoint, a saved model, a folder in Hugging Face layout, or a Hub id."""
+        """Opens a run's final model, a saved model, a folder in Hugging Face layout, or a Hub id."""
         self._initialize(_model_paths.source(path))
         if is_running():
             self._stage()
@@ -322,7 +322,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
 
     @classmethod
     def load(cls, path: PathLike) -> Model:
-        """Opens a run's latest checkpoint, a saved model, a folder in Hugging Face layout, or a Hub id."""
+        """Opens a run's final model, a saved model, a folder in Hugging Face layout, or a Hub id."""
         return cls(path)
 
     @classmethod

@@ -1,5 +1,6 @@
 package org.waggle.common.recipe;
 
+import org.waggle.common.data.Records;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -303,8 +304,7 @@ public record Recipe(
         fewer.replaceAll((key, node) -> node.only(names));
         boolean samples = some.stream().anyMatch(phase -> phase.sampling().isPresent());
         ExchangeRecipe other = samples ? exchange : new ExchangeRecipe.None();
-        return new Recipe(
-                otherName,
+        Recipe part = new Recipe(otherName,
                 seed,
                 models,
                 task,
@@ -321,6 +321,8 @@ public record Recipe(
                 trackers,
                 some.stream().anyMatch(new Generation(this)::usesRollouts) ? rollouts : new RolloutsRecipe.Local(),
                 some);
+boolean losesBest = measured().contains(checkpoints.best()) && !part.measured().contains(checkpoints.best());
+return losesBest ? Records.with(part, "checkpoints", checkpoints.withoutBest()) : part;
     }
 
     /** All nodes by name, also where there is only one: that has the name of its model. */

@@ -76,7 +76,8 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             List.of("adapter"),
             "Train a LoRA adapter, of rank 16 by default.");
 
-    static final Setting TEXT_FIELD = run(
+    static final Setting TRUNCATION = run("truncation-mode", String.class, "task.truncate", "Truncate long rows instead of dropping them: keep_start or keep_end.");
+static final Setting TEXT_FIELD = run(
             "dataset-text-field",
             String.class,
             "task.columns",
@@ -149,7 +150,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
                     "max-length",
                     int.class,
                     "task.max-tokens",
-                    "Maximum length of a dataset row in tokens; longer rows are dropped and counted."),
+                    "Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a truncation mode is set."), TRUNCATION,
             TEXT_FIELD,
             new Setting(
                     List.of("eos-token"),

@@ -74,6 +74,7 @@ class SettingTest {
             sft, early-stopping-patience, 2, phases.sft.early-stopping.patience=2
             sft, eval-steps, 3, phases.sft.evaluate-every=3
             sft, max-tokens, 9, evaluators.held-out.max-tokens=9
+            sft, truncation-mode, keep_end, task.truncate=keep-end
             sft, max-length, 99, task.max-tokens=99
             sft, save-steps, 3, checkpoints.every=3
             sft, save-total-limit, 3, checkpoints.keep-last=3
