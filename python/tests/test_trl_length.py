@@ -1,6 +1,7 @@
-"""TRL's length, interval and best-model fields become recipe keys."""
+"""TRL's length, interval and best-model fields become recipe keys, and keywords of the estimators."""
 
 import pytest
+import waggle
 from waggle.trl import GRPOConfig, SFTConfig, _table
 
 
@@ -39,3 +40,18 @@ def test_invalid_values_are_refused_together():
     config = GRPOConfig(max_steps=5, num_iterations=2, eval_strategy="steps", eval_steps=1.5, metric_for_best_model="bleu")
 
     assert [text.partition("=")[0] for text in plan(config).refusals] == ["max_steps", "eval_steps", "metric_for_best_model"]
+
+
+def test_an_estimator_trains_by_epochs_and_resumes_with_more(spark, tmp_path):
+    rows = [{"prompt": f"{n}+1=", "completion": str(n + 1)} for n in range(6)]
+    tiny = {"type": "random-llama", "alphabet": "0123456789+=", "layers": 1}
+    best = {"metric_for_best_model": "train/data/epoch", "greater_is_better": False, "load_best_model_at_end": True}
+    trainer = waggle.Sft(tiny, num_train_epochs=1, batch_size=4, eval_strategy="epoch", lr_scheduler_type="constant", **best)
+    first = trainer.setParams(learning_rate=0.01, settings={"task.held-out": 0}).fit(rows, tmp_path / "run")
+    first.save(tmp_path / "first")
+
+    model = waggle.resume(tmp_path / "run", num_train_epochs=1.5)
+    model.save(tmp_path / "best")
+
+    assert [row.lr for row in model.metrics.collect()] == [0.01] * 3
+    assert (tmp_path / "best/model.safetensors").read_bytes() == (tmp_path / "first/model.safetensors").read_bytes()

@@ -9,6 +9,7 @@ from contextlib import closing
 from pyspark.sql import SparkSession
 
 from waggle._jvm import JavaObject, java, translated
+from waggle._messages import KEYWORD
 from waggle._params import PathLike, absolute
 from waggle._steps import Steps
 from waggle._tables import any_session
@@ -18,9 +19,20 @@ from waggle.watching import watched
 Follow = Callable[[Steps], None]
 
 
-def resume(run: PathLike) -> Model:
-    """Resumes a run from its latest checkpoint, with the settings, data and code that it stored."""
-    return resumed(run)
+def resume(run: PathLike, *, num_train_epochs: float | None = None, max_steps: int | None = None) -> Model:
+    """Resumes a run from its latest checkpoint, with the settings, data and code that it stored.
+
+    Args:
+        num_train_epochs, max_steps: A new total length for a run of one phase, which may have finished.
+    """
+    setting = java(any_session()).org.waggle.common.recipe.Setting
+    length = {"num_train_epochs": num_train_epochs, "max_steps": max_steps}
+    overrides = [
+        setting.named(keyword.replace("_", "-")).get().override(KEYWORD + keyword, str(value))
+        for keyword, value in length.items()
+        if value is not None
+    ]
+    return resumed(run, overrides)
 
 
 def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None = None) -> Model:
