@@ -44,7 +44,13 @@ _FITTING = threading.Lock()
 _PARAM_NAMES = {"model": "base_model", "settings": "recipe_settings"}
 
 # The common settings that are also keys of a phase.
-_PHASE_KEYS = {"steps": "steps", "num_train_epochs": "passes", "problems": "problems", "batch_size": "batch-size", "eval_steps": "evaluate-every"}
+_PHASE_KEYS = {
+    "steps": "steps",
+    "num_train_epochs": "passes",
+    "problems": "problems",
+    "batch_size": "batch-size",
+    "eval_steps": "evaluate-every",
+}
 
 # The recipe keys that may name a file or folder.
 _PATH_KEYS = {"path", "file", "held-out", "benchmarks"}

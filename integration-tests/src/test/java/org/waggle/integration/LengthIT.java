@@ -135,18 +135,23 @@ class LengthIT {
     }
 
     @Test
-void theValidationLossOfALaterModelChoosesTheResult() throws IOException {
-String phases = "{type: grpo, model: other, steps: 1, problems: 1, allocator: 2}, {type: sft, model: policy, passes: 50, evaluate-every: pass, early-stopping: {patience: 1}}";
+    void theValidationLossOfALaterModelChoosesTheResult() throws IOException {
+        String phases =
+                "{type: grpo, model: other, steps: 1, problems: 1, allocator: 2}, {type: sft, model: policy, passes: 50, evaluate-every: pass, early-stopping: {patience: 1}}";
 
-RunFiles run = train("run", phases, "--set models.other={\"type\":\"random-llama\",\"alphabet\":\"0123456789+=\",\"layers\":1}"
- + " --set task.held-out=0.4 --max-tokens 2 --learning-rate 0.05 --warmup-steps 0 --load-best-model-at-end");
+        RunFiles run = train(
+                "run",
+                phases,
+                "--set models.other={\"type\":\"random-llama\",\"alphabet\":\"0123456789+=\",\"layers\":1}"
+                        + " --set task.held-out=0.4 --max-tokens 2 --learning-rate 0.05 --warmup-steps 0 --load-best-model-at-end");
 
-int last = run.steps().size();
-assertThat(run.checkpoints()).containsExactly(1, last - 1, last);
-assertThat(run.metrics().get(last - 1).number("eval/loss").orElseThrow()).isGreaterThan(run.metrics().get(last - 2).number("eval/loss").orElseThrow());
-}
+        int last = run.steps().size();
+        assertThat(run.checkpoints()).containsExactly(1, last - 1, last);
+        assertThat(run.metrics().get(last - 1).number("eval/loss").orElseThrow())
+                .isGreaterThan(run.metrics().get(last - 2).number("eval/loss").orElseThrow());
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {type: sft, passes: 1, last-batch: dropped} | its 9 usable rows do not fill a batch of 32
             {type: sft, passes: 1, task: addition} | Cannot count the passes of phase sft

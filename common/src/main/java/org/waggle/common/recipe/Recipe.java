@@ -1,6 +1,5 @@
 package org.waggle.common.recipe;
 
-import org.waggle.common.data.Records;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.waggle.common.data.Auto;
 import org.waggle.common.data.Choice;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Environment;
@@ -304,7 +304,8 @@ public record Recipe(
         fewer.replaceAll((key, node) -> node.only(names));
         boolean samples = some.stream().anyMatch(phase -> phase.sampling().isPresent());
         ExchangeRecipe other = samples ? exchange : new ExchangeRecipe.None();
-        Recipe part = new Recipe(otherName,
+        Recipe part = new Recipe(
+                otherName,
                 seed,
                 models,
                 task,
@@ -321,8 +322,9 @@ public record Recipe(
                 trackers,
                 some.stream().anyMatch(new Generation(this)::usesRollouts) ? rollouts : new RolloutsRecipe.Local(),
                 some);
-boolean losesBest = measured().contains(checkpoints.best()) && !part.measured().contains(checkpoints.best());
-return losesBest ? Records.with(part, "checkpoints", checkpoints.withoutBest()) : part;
+        boolean losesBest =
+                measured().contains(checkpoints.best()) && !part.measured().contains(checkpoints.best());
+        return losesBest ? Records.with(part, "checkpoints", checkpoints.withoutBest()) : part;
     }
 
     /** All nodes by name, also where there is only one: that has the name of its model. */

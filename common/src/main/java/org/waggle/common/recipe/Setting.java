@@ -76,8 +76,12 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
             List.of("adapter"),
             "Train a LoRA adapter, of rank 16 by default.");
 
-    static final Setting TRUNCATION = run("truncation-mode", String.class, "task.truncate", "Truncate long rows instead of dropping them: keep_start or keep_end.");
-static final Setting TEXT_FIELD = run(
+    static final Setting TRUNCATION = run(
+            "truncation-mode",
+            String.class,
+            "task.truncate",
+            "Truncate long rows instead of dropping them: keep_start or keep_end.");
+    static final Setting TEXT_FIELD = run(
             "dataset-text-field",
             String.class,
             "task.columns",
@@ -150,7 +154,8 @@ static final Setting TEXT_FIELD = run(
                     "max-length",
                     int.class,
                     "task.max-tokens",
-                    "Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a truncation mode is set."), TRUNCATION,
+                    "Maximum length of a dataset row in tokens; 0 for no limit. Longer rows are dropped, unless a truncation mode is set."),
+            TRUNCATION,
             TEXT_FIELD,
             new Setting(
                     List.of("eos-token"),

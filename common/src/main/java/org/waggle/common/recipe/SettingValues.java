@@ -15,7 +15,7 @@ final class SettingValues {
             Map.entry(Setting.SCHEDULE, value -> replaced(value, "^constant_with_warmup$", "constant")),
             Map.entry(Setting.BEST_METRIC, value -> replaced(value, "^eval[_/]", "")),
             Map.entry(Setting.TRUNCATION, value -> replaced(value, "_", "-")),
-either(Setting.BF16, "bfloat16", "float32"),
+            either(Setting.BF16, "bfloat16", "float32"),
             either(Setting.DROP_LAST, "dropped", "smaller"),
             either(Setting.GREATER, "higher", "lower"),
             either(Setting.LOAD_BEST, "best", "last"),
