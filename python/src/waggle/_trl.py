@@ -14,7 +14,6 @@ _POINTERS = {
     "args|config": "pass the config's fields as keywords, such as learning_rate=1e-5",
     "train_dataset": "pass the data to fit(table)",
     "eval_dataset": "pass it to fit(table, eval_dataset=...)",
-    "num_train_epochs": "set steps to epochs * rows / problems, or / batch_size for SFT and DPO",
     "per_device_.*|generation_batch_size|gradient_accumulation_steps|batch_size|problems": (
         "set the size of a whole step: problems (prompts) for RL, batch_size for SFT and DPO; gradients are accumulated as needed"
     ),
@@ -41,7 +40,6 @@ _POINTERS = {
     "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" and lora=True',
     "optim|optimizers": "the optimizer is AdamW; see learning_rate, weight_decay and adam_beta1",
     "logging_.*|log_.*|callbacks": "every step is logged; see model.metrics, model.rollouts and report_to",
-    "(save|eval)_strategy": "set save_steps or eval_steps",
     "remove_unused_columns": "reward functions always get all columns",
     "packing.*|padding_free": "sequences are batched by length",
     "(completion|assistant)_only_loss": "the loss covers only completions and assistant turns",
