@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Sequence
-from contextlib import closing
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager
 
 from pyspark.sql import SparkSession
 
@@ -13,10 +14,27 @@ from waggle._messages import KEYWORD
 from waggle._params import PathLike, absolute
 from waggle._steps import Steps
 from waggle._tables import any_session
+from waggle.errors import Error
 from waggle.model import Model
 from waggle.watching import watched
 
 Follow = Callable[[Steps], None]
+
+_FITTING = threading.Lock()
+_THREAD = threading.local()
+
+
+@contextmanager
+def exclusive() -> Iterator[None]:
+    """A run plans with all of the cluster's memory, so the fits of a parallel CrossValidator take turns."""
+    if getattr(_THREAD, "is_fitting", False):
+        raise Error("Cannot train or evaluate with another trainer in a callback (do so after train() has returned)")
+    with _FITTING:
+        _THREAD.is_fitting = True
+        try:
+            yield
+        finally:
+            _THREAD.is_fitting = False
 
 
 def resume(run: PathLike, *, num_train_epochs: float | None = None, max_steps: int | None = None) -> Model:
@@ -40,7 +58,8 @@ def resumed(run: PathLike, overrides: Sequence[str] = (), follow: Follow | None 
     spark = any_session()
     folder = absolute(spark, run)
     training = java(spark).org.waggle.driver.table.TableTraining
-    return train(spark, folder, functools.partial(training.resume, spark._jsparkSession, folder, list(overrides)), follow)
+    with exclusive():
+        return train(spark, folder, functools.partial(training.resume, spark._jsparkSession, folder, list(overrides)), follow)
 
 
 def train(

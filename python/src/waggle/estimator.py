@@ -8,7 +8,6 @@ import glob
 import inspect
 import os
 import tempfile
-import threading
 import uuid
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
@@ -29,16 +28,13 @@ from waggle._params import ArgumentError, AssignableParams, PathLike, absolute, 
 from waggle._saving import ParamsReader, ParamsWriter
 from waggle._settings import CommonSettings
 from waggle._tables import any_session, data_frame, has_splits, splits
-from waggle._training import Follow, train
+from waggle._training import Follow, exclusive, train
 from waggle.model import Model, ParamMap
 
 ModelLike = PathLike | Model | Mapping[str, Any]
 
 _Init = TypeVar("_Init", bound=Callable[..., None])
 _Self = TypeVar("_Self", bound="Method")
-
-# A run plans with all of the cluster's memory, so the fits of a parallel CrossValidator take turns.
-_FITTING = threading.Lock()
 
 # These two attributes hold plain values, so their Params need other names.
 _PARAM_NAMES = {"model": "base_model", "settings": "recipe_settings"}
@@ -269,7 +265,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
             table, held_out = with_prompts(table), None if held_out is None else with_prompts(data_frame(held_out, exact=True))
         spark = any_session() if table is None else table.sparkSession
         training = java(spark).org.waggle.driver.table.TableTraining
-        with _FITTING, tempfile.TemporaryDirectory() as scratch, ExitStack() as views, translated():
+        with exclusive(), tempfile.TemporaryDirectory() as scratch, ExitStack() as views, translated():
             task = (
                 _file_task(spark, dataset, prompts, held_out) if table is None else _table_task(table, prompts, held_out, views)
             )
