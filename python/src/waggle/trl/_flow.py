@@ -142,7 +142,7 @@ class Flow:
                 trainer._fire("on_epoch_end")
                 return
             self._end_epoch()
-            if trainer.control.should_training_stop:
+            if trainer.control.should_training_stop or (trainer.control.should_epoch_stop and self._is_last_epoch()):
                 self._store()
                 self.steps.finish()
                 return
@@ -164,10 +164,12 @@ class Flow:
             if ends_epoch or trainer.control.should_training_stop:
                 return True
             if trainer.control.should_epoch_stop:
-                if math.ceil(self._state.epoch) < self._state.num_train_epochs:
+                if not self._is_last_epoch():
                     raise Error("Cannot honor should_epoch_stop: a run cannot skip rows (set should_training_stop instead)")
-                trainer.control.should_training_stop = True
                 return True
+
+    def _is_last_epoch(self) -> bool:
+        return math.ceil(self._state.epoch) >= self._state.num_train_epochs
 
     def _end_step(self) -> None:
         args, state, control = self._args, self._state, self._trainer.control
