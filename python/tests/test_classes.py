@@ -14,6 +14,7 @@ from pyspark.ml import Estimator
 from pyspark.ml.tuning import ParamGridBuilder
 from pyspark.sql import Row
 from waggle._messages import for_python
+from waggle._overrides import _with_step_size
 from waggle._rewards import channels
 from waggle._session import is_one_process, spark_key
 from waggle._tables import data_frame, local_rows
@@ -102,6 +103,16 @@ def test_a_plugins_class_can_be_imported_before_the_session(monkeypatch):
         waggle.GRPOTrainer()
 
 
+def test_trls_values_keep_their_meaning():
+    trainer = waggle.Sft(max_length=None, push_to_hub=False, per_device_train_batch_size=2, gradient_accumulation_steps=8)
+    values, rl = trainer._values(), {"num-generations": "8", "mini-batches": "1"}
+
+    assert _with_step_size(values, lambda: {"batch-size": "32"}) == {"max_length": 0, "batch_size": 16}
+    assert _with_step_size(values, lambda: rl)["problems"] == 2
+    with pytest.raises(waggle.Error, match="16 completions"):
+        _with_step_size(values | {"num_generations": 3}, lambda: rl)
+
+
 def test_unknown_classes_do_not_exist():
     assert not hasattr(waggle, "Banana")
     for name in ("GRPO", "GRPOTrainer", "Grpoo"):
@@ -113,7 +124,7 @@ def test_unknown_classes_do_not_exist():
     ("keys", "message"),
     [
         ({"stepz": 1}, r"did you mean steps\?"),
-        ({"per_device_train_batch_size": 1}, r"problems \(prompts\)"),
+        ({"generation_batch_size": 1, "push_to_hub": True}, r"problems \(prompts\).*\n  push_to_hub .*waggle.trl"),
         ({"steps": 1, "max_steps": 2}, "Cannot set both steps and max_steps"),
         ({"reward": ["math", 3]}, "Invalid reward: 3"),
         ({"lora": {"use_dora": True}}, "Unsupported LoRA options: use_dora"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +29,7 @@ def overrides(
     waggle = java(spark).org.waggle
     training = waggle.driver.table.TableTraining
     maps = set(training.keywords().namedMaps())
-    values = dict(params)
+    values = _with_step_size(params, lambda: {key.names()[0]: key.value() for key in training.keywords().of(method)})
     settings = values.pop("recipe_settings", {})
     weights, keys = values.pop("reward_weights", None), values.pop("phase_keys", {})
     model = values.pop("base_model", None)
@@ -65,6 +65,27 @@ def overrides(
         yield override("reward_weights", "phases[0].composer.weights", all_weights)
     for path, value in settings.items():
         yield f"{path}={as_json(path, kebab(value, maps, path.rpartition('.')[2]))}"
+
+
+def _with_step_size(params: Mapping[str, Any], method_defaults: Callable[[], dict[str, str]]) -> dict[str, Any]:
+    """Replaces TRL's two factors of an update's examples or completions by batch_size or problems."""
+    factors = {"per_device_train_batch_size": 8, "gradient_accumulation_steps": 1}
+    values = {name: value for name, value in params.items() if name not in factors}
+    if len(values) == len(params):
+        return values
+    defaults, product = method_defaults(), " * ".join(factors)
+    batch, accumulated = (params.get(name, default) for name, default in factors.items())
+    if not all(isinstance(factor, int) and factor > 0 for factor in (batch, accumulated)):
+        raise Error(f"Invalid {product}: {batch!r} * {accumulated!r} (must be positive integers)")
+    target, size = "batch_size" if "batch-size" in defaults else "problems", batch * accumulated
+    if target in values:
+        raise Error(f"Cannot set both {target} and {product}: they are the same setting")
+    if target == "batch_size":
+        return values | {target: size}
+    group = values.get("num_generations", 0 if "allocator" in values else int(defaults.get("num-generations") or 0))
+    if not isinstance(group, int) or group < 1 or size % group:
+        raise Error(f"Invalid {product}: {size} completions (set num_generations to a divisor, or set problems instead)")
+    return values | {target: size // group * int(values.get("mini_batches", defaults["mini-batches"]))}
 
 
 def _entries(reward: Any, environment: Environment, scratch: Path) -> tuple[dict[str, Any], Any]:

@@ -77,6 +77,8 @@ class LabelledPhase(Method):
         task: Component | None = None,
         peft_config: object = None,
         quantization_config: object = None,
+        per_device_train_batch_size: int | None = None,
+        gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -136,6 +138,8 @@ class LabelledPhase(Method):
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
+                completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -208,6 +212,8 @@ class PairsPhase(Method):
         task: Component | None = None,
         peft_config: object = None,
         quantization_config: object = None,
+        per_device_train_batch_size: int | None = None,
+        gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -268,6 +274,8 @@ class PairsPhase(Method):
             task: Training data of this phase. Evaluators use the recipe's top-level task.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
+                completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -374,6 +382,8 @@ class RlPhase(Method):
         max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
         quantization_config: object = None,
+        per_device_train_batch_size: int | None = None,
+        gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -459,6 +469,8 @@ class RlPhase(Method):
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
+                completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.
@@ -532,6 +544,8 @@ class SftPhase(Method):
         max_tool_calling_iterations: int | None = None,
         peft_config: object = None,
         quantization_config: object = None,
+        per_device_train_batch_size: int | None = None,
+        gradient_accumulation_steps: int | None = None,
         reward_funcs: Rewards | None = None,
         reward_weights: Sequence[float] | None = None,
         output_dir: PathLike | None = None,
@@ -594,6 +608,8 @@ class SftPhase(Method):
             max_tool_calling_iterations: Turns whose tool calls are run. By default an episode has up to 10 turns.
             peft_config: A peft.LoraConfig, in place of lora.
             quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+            per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
+                completions of an update on any cluster, in place of batch_size or problems.
             reward_weights: One weight per reward.
             output_dir: The run folder; a number is appended if it already holds a run.
             inputCol: The prompt column; inferred by default.

@@ -11,10 +11,10 @@ from typing import Any
 from waggle._params import ArgumentError
 
 _POINTERS = {
-    "args|config": "pass the config's fields as keywords, such as learning_rate=1e-5",
+    "args|config": "use the trainers of waggle.trl, or pass the config's fields as keywords",
     "train_dataset": "pass the data to fit(table)",
     "eval_dataset": "pass it to fit(table, eval_dataset=...)",
-    "per_device_.*|generation_batch_size|gradient_accumulation_steps|batch_size|problems": (
+    "generation_batch_size|batch_size|problems": (
         "set the size of a whole step: problems (prompts) for RL, batch_size for SFT and DPO; gradients are accumulated as needed"
     ),
     "steps_per_generation": "set mini_batches",
@@ -29,7 +29,7 @@ _POINTERS = {
     "max_prompt_length|max_seq_length": "set max_length, and truncation_mode to truncate longer rows",
     "max_new_tokens|generation_kwargs|repetition_penalty": "use max_completion_length, temperature, top_p, top_k, min_p",
     "chat_template_kwargs": "add a column of that name to the data",
-    "warmup_ratio": "set warmup_steps",
+    "warmup_ratio": "set warmup_steps to that fraction",
     "resume_from_checkpoint": "call waggle.resume(run)",
     "run": "set output_dir",
     "run_name": "set output_dir, whose last part also names the run in W&B and MLflow",
@@ -39,14 +39,24 @@ _POINTERS = {
     "fp16|model_init_kwargs": "models compute in bfloat16, or in float32 with bf16=False",
     "load_in_[48]bit|bnb_4bit_.*|use_bnb_nested_quant": 'set quantization="nf4" and lora=True',
     "optim|optimizers": "the optimizer is AdamW; see learning_rate, weight_decay and adam_beta1",
-    "logging_.*|log_.*|callbacks": "every step is logged; see model.metrics, model.rollouts and report_to",
+    "logging_.*|log_.*|callbacks": "every step is logged in model.metrics; the trainers of waggle.trl take callbacks",
     "remove_unused_columns": "reward functions always get all columns",
-    "packing.*|padding_free": "sequences are batched by length",
+    "packing.*|padding_free": "sequences are batched by length; waggle.trl.SFTTrainer also packs them",
     "(completion|assistant)_only_loss": "the loss covers only completions and assistant turns",
     "formatting_func": "add its result to the data as a column, and name that in dataset_text_field",
     "data_collator": "prepare the columns beforehand; inputCol names the prompt column",
-    "push_to_hub|hub_.*": "call model.save(path) and upload that folder",
+    "push_to_hub|hub_.*": "use the trainers of waggle.trl, or upload the folder that model.save writes",
 }
+
+# TRL's switches for what an estimator never does.
+_ALWAYS_OFF = ("fp16", "packing", "push_to_hub", "remove_unused_columns", "use_liger_kernel", "use_vllm")
+
+
+def effective(keys: Mapping[str, Any]) -> dict[str, Any]:
+    """Leaves out TRL's keywords whose values change nothing."""
+    if "logging_steps" in keys:
+        warnings.warn("logging_steps has no effect: every step is logged", stacklevel=5)
+    return {key: value for key, value in keys.items() if key != "logging_steps" and not (key in _ALWAYS_OFF and value is False)}
 
 
 def pointer(keyword: str) -> str | None:

@@ -107,6 +107,8 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
     peft_config = alias("lora")
     quantization = param("quantization", CommonSettings.quantization.doc, _trl.quantization)
     quantization_config = alias("quantization")
+    per_device_train_batch_size = param("per_device_train_batch_size", "With gradient_accumulation_steps, the size of a step.")
+    gradient_accumulation_steps = param("gradient_accumulation_steps", "Multiplies per_device_train_batch_size.")
     recipe_settings = param("recipe_settings", "Other recipe values by path.", _settings)
     phase_keys = param("phase_keys", "Keys of the phase that have no Param, such as those of a plugin.")
     output_dir = param("output_dir", "The run folder; a number is appended if it already holds a run.")
@@ -171,6 +173,7 @@ class Method(Estimator[Model], CommonSettings, AssignableParams, MLReadable["Met
 
     def setParams(self: _Self, **keys: Any) -> _Self:
         """Sets keywords of the constructor; None restores a default."""
+        keys = _trl.effective(keys) if self._keywords() else keys
         known, owner = self._keywords(), type(self).__name__
         if known and (unknown := [name for key in keys if (name := key.replace("-", "_")) not in known]):
             otherwise = f"help(waggle.{owner}) lists the keywords; settings takes any other recipe key"

@@ -48,7 +48,8 @@ class Arguments:
     adam_beta1: float = 0.9
     adam_beta2: float = 0.999
     adam_epsilon: float = 1e-08
-    optim_target_modules: str | list[str] | None = None
+    # HfArgumentParser fails if list[str] comes second in a union.
+    optim_target_modules: None | str | list[str] = None  # noqa: RUF036
     gradient_accumulation_steps: int = 1
     average_tokens_across_devices: bool = True
     max_grad_norm: float = 1.0
@@ -80,7 +81,7 @@ class Arguments:
     log_level: str = "passive"
     log_level_replica: str = "warning"
     disable_tqdm: bool | None = None
-    report_to: str | list[str] | None = "none"
+    report_to: None | str | list[str] = "none"  # noqa: RUF036
     run_name: str | None = None
     project: str = "huggingface"
     trackio_space_id: str | None = None

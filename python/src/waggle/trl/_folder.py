@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import tempfile
@@ -10,6 +11,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from pyspark.sql import SparkSession
 
 from waggle._jvm import JavaObject, java, translated
 from waggle._params import PathLike, absolute
@@ -20,7 +23,13 @@ from waggle.errors import Error
 def storage() -> JavaObject:
     """Returns the JVM's access to files, and starts a session if there is none."""
     spark = any_session()
-    return java(spark).org.waggle.common.storage.Storage(spark._jsc.hadoopConfiguration())
+    return _storage_class(spark)(spark._jsc.hadoopConfiguration())
+
+
+@functools.lru_cache(maxsize=1)
+def _storage_class(spark: SparkSession) -> JavaObject:
+    """Cached because `java` makes many calls to the JVM."""
+    return java(spark).org.waggle.common.storage.Storage
 
 
 @dataclass(frozen=True)

@@ -16,11 +16,13 @@ from waggle.trl._plan import Plan
 FIELDS = (
     honored("bf16", "`engine.precision`; a model that is loaded in bfloat16 also computes in it"),
     honored("model_init_kwargs", "`dtype`, `revision` and `quantization_config`; keys that change the model are refused"),
-    without_effect("fp16", "computes in float32 instead"),
-    without_effect("bf16_full_eval fp16_full_eval cast_lm_head_to_fp32", "all of a run has one precision"),
+    without_effect("fp16", "only rounding differs: float32 is used instead"),
+    without_effect("bf16_full_eval fp16_full_eval cast_lm_head_to_fp32", "only rounding differs: a run has one precision"),
     without_effect("trust_remote_code", "a model's own code never runs; an unknown architecture is an error"),
 )
 
+# Those of peft.LoraConfig. In a dict, the estimators would fill in their own.
+_LORA_DEFAULTS = {"r": 8, "lora_alpha": 8, "target_modules": None}
 _DTYPES = ("float32", "bfloat16", "float16", "auto")
 _HONORED_KEYS = {"dtype", "torch_dtype", "revision", "quantization_config"}
 _IGNORED_KEYS = {"attn_implementation", "device_map", "low_cpu_mem_usage", "trust_remote_code", "use_cache", "use_kernels"}
@@ -45,7 +47,8 @@ def translate(plan: Plan) -> None:
     _check_keys(plan)
     plan.keywords["bf16"] = bool(plan.args.bf16) or dtype(plan) == "bfloat16"
     _convert(plan, "quantization_config", "quantization", quantization(plan))
-    _convert(plan, "peft_config", "lora", plan.given.get("peft_config"))
+    lora = plan.given.get("peft_config")
+    _convert(plan, "peft_config", "lora", _LORA_DEFAULTS | lora if isinstance(lora, dict) else lora)
     if is_peft(model) and "peft_config" in plan.given:
         plan.refuse("peft_config", "the model has an adapter already; remove it, or pass model.merge_and_unload()")
     if is_peft(model) and "ref_model" in plan.given:

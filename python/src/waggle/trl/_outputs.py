@@ -50,14 +50,18 @@ class Outputs(Events):
         blocking: bool = True,
         token: str | None = None,
         revision: str | None = None,
+        private: bool | None = None,
         **card: Any,
     ) -> CommitInfo | Future[CommitInfo]:
         """Saves the model and its card in output_dir, and uploads only those to args.hub_model_id.
 
         Args:
             blocking: If false, the result is a Future, which is done already.
+            private: Replaces args.hub_private_repo.
             card: Arguments of `create_model_card`.
         """
+        if private is not None:
+            self.args.hub_private_repo = private
         self._fire("on_push_begin")
         self._write_model(self._output)
         self.create_model_card(**card)

@@ -79,7 +79,7 @@ REFUSED_ARGUMENTS = {
 def translate(plan: Plan) -> None:
     """Sets the seed and activation checkpointing, and refuses what needs PyTorch's loop or processes."""
     args = plan.args
-    plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing)
+    plan.keywords.update(seed=args.seed, gradient_checkpointing=args.activation_checkpointing is not False)
     for name, instead in REFUSED_ARGUMENTS.items():
         if plan.given.get(name) not in (None, (None, None)):
             plan.refuse(name, instead.replace("`", ""))

@@ -12,7 +12,9 @@ final class SettingValues {
             Map.entry(Setting.LORA, SettingValues::adapter),
             Map.entry(Setting.TEXT_FIELD, value -> ShortForms.map("text", value)),
             Map.entry(Setting.REPORT_TO, SettingValues::trackers),
-            Map.entry(Setting.SCHEDULE, value -> replaced(value, "^constant_with_warmup$", "constant")),
+            Map.entry(
+                    Setting.SCHEDULE,
+                    value -> replaced(value, "^(constant)_with_warmup$|^(cosine)_with_min_lr$", "$1$2")),
             Map.entry(Setting.BEST_METRIC, value -> replaced(value, "^eval[_/]", "")),
             Map.entry(Setting.TRUNCATION, value -> replaced(value, "_", "-")),
             either(Setting.BF16, "bfloat16", "float32"),

@@ -39,6 +39,8 @@ final class PythonClasses {
                 *,
         %s        peft_config: object = None,
                 quantization_config: object = None,
+                per_device_train_batch_size: int | None = None,
+                gradient_accumulation_steps: int | None = None,
                 reward_funcs: Rewards | None = None,
                 reward_weights: Sequence[float] | None = None,
                 output_dir: PathLike | None = None,
@@ -54,6 +56,8 @@ final class PythonClasses {
                     settings: Any other recipe values by path, such as {"engine.lanes": 2}.
         %s            peft_config: A peft.LoraConfig, in place of lora.
                     quantization_config: A transformers.BitsAndBytesConfig for NF4, in place of quantization.
+                    per_device_train_batch_size, gradient_accumulation_steps: Their product is the examples or
+                        completions of an update on any cluster, in place of batch_size or problems.
                     reward_weights: One weight per reward.
                     output_dir: The run folder; a number is appended if it already holds a run.
                     inputCol: The prompt column; inferred by default.
