@@ -65,14 +65,14 @@ def drawn(model: engine.Model, cache: Tensor, last: Tensor, position: int) -> Te
 
 
 def gradient(model: engine.Model, batch: engine.Batch, sums: list[Tensor]) -> Tensor:
-    """Adds the gradient to the sums; returns the scores [2, N]."""
+    """Adds the gradient to the sums; returns the log-probabilities and entropies [2, N]."""
     reals = torch.tensor([1e-5, 1.0], dtype=torch.float64)
     given = (batch.plan, batch.sizes, batch.selected)
-    out = torch.empty(2, batch.selected.size(1))
+    out = torch.empty(3, batch.selected.size(1))
     with torch.enable_grad():
         saved = FORWARD(*given, model.weights, {}, model.frequencies, model.numbers, reals, out)
         BACKWARD(saved, *given, batch.dscores(), model.weights, {}, sums, model.frequencies, model.numbers, reals)
-    return out
+    return out[:2]
 
 
 def numbers(model: engine.Model, batch: engine.Batch) -> tuple[Tensor, Tensor, Tensor]:
