@@ -57,3 +57,13 @@ def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
 
     exec(shortened(example("docs/agents.md", "waggle.Sft"), tmp_path).replace(" max_completion_length=8,", ""), names)
     assert [row.loss > 0 for row in names["warm"].metrics.collect()] == [True, True]
+
+
+def test_the_trl_guide_trains_an_adapter(spark, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    code = example("docs/trl.md", "GRPOTrainer").replace("HuggingFaceTB/SmolLM2-135M-Instruct", str(TINY_MODEL))
+    names = {"__name__": "__main__"}
+    exec(code.replace("range(20)", "range(2)"), names)
+
+    assert names["trainer"].state.global_step == 2
+    assert (tmp_path / "out/adapter_model.safetensors").is_file()

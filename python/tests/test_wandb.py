@@ -9,6 +9,7 @@ import venv
 
 import pytest
 import waggle
+from test_manual import TINY_MODEL, example
 from test_trl_callbacks import TINY, trainer_with
 from test_waggle import SHORT, SMALL
 from waggle.trl import GRPOConfig, GRPOTrainer
@@ -139,3 +140,21 @@ def test_a_trl_trainer_logs_under_trls_names_and_resumes_its_run(wandb, tmp_path
     assert config(tmp_path)["num_generations"] == 2
     assert [table["columns"] for table in tables(tmp_path)] == [["step", "prompt", "completion", "length", "advantage"]] * 2
     assert not holds_secret(tmp_path)
+
+
+def test_the_readme_runs_a_trl_script(spark, wandb, tmp_path, monkeypatch):
+    def correct(completions, answer, **kwargs):
+        return [float(a in completion) for completion, a in zip(completions, answer, strict=True)]
+
+    def concise(completions, **kwargs):
+        return [-len(completion) for completion in completions]
+
+    monkeypatch.chdir(tmp_path)
+    spark.createDataFrame(SUMS[:1]).withColumnRenamed("question", "prompt").createOrReplaceTempView("questions")
+    code = example("README.md", "waggle.trl").replace("HuggingFaceTB/SmolLM2-135M-Instruct", str(TINY_MODEL))
+    names = {"spark": spark, "correct": correct, "concise": concise}
+    exec(code.replace("GRPOConfig(", "GRPOConfig(max_completion_length=8, logging_steps=1, "), names)
+    wandb.finish()
+
+    assert curve(tmp_path, "train/global_step", "train/reward") == [(1, names["trainer"].state.log_history[0]["reward"])]
+    assert json.loads((tmp_path / "out/adapter_config.json").read_text())["r"] == 16
