@@ -55,12 +55,17 @@ def evaluate(estimator: Method, dataset: DataFrame | None, *, run: str | None = 
             raise Error("Missing value: eval_dataset")
         driver = java(spark).org.waggle.driver
         stop = driver.stage.StopSignal.of(spark._jsc)
+        evaluation = driver.table.TableEvaluation(training, run)
+        tokens = evaluation.trainedTokens(spark._jsparkSession)
         try:
             # On another thread, so that this one can receive KeyboardInterrupt.
-            means = dict(pool.submit(driver.table.TableEvaluation(training, run).of, table._jdf, stop).result())
+            means = dict(pool.submit(evaluation.of, table._jdf, stop).result())
         except KeyboardInterrupt:
             stop.request()
             raise
     if not means.keys() - {"skipped"}:
         raise Error("Cannot evaluate eval_dataset: it has no usable rows")
-    return {f"eval/{name}": mean for name, mean in means.items()} | {"time/evaluate": time.monotonic() - begun}
+    return {f"eval/{name}": mean for name, mean in means.items()} | {
+        "time/evaluate": time.monotonic() - begun,
+        "num_tokens": tokens,
+    }

@@ -178,6 +178,18 @@ class ImageDataIT {
     }
 
     @Test
+    void aValidationSplitGivesTheDenoisingLoss() throws IOException {
+        model = DIGITS;
+        images("train/1/a.png", "validation/2/b.png");
+
+        RunFiles run = Waggle.trained(recipe(""), folder.resolve("run"));
+
+        assertThat(run.metrics().get(1).numbers())
+                .containsKey("eval/loss")
+                .doesNotContainKeys("eval/skipped", "eval/mean_token_accuracy");
+    }
+
+    @Test
     void aStoredRunWithoutASnapshotResumesOnItsOwnListing() throws IOException {
         model = DIGITS;
         images("1/a.png");

@@ -7,11 +7,15 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.run.Evaluation;
 import org.waggle.driver.run.ModelLoss;
+import org.waggle.driver.run.Reports;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.Model;
@@ -44,6 +48,14 @@ public record TableEvaluation(
                     .forEach((name, measurement) -> means.put(name, measurement.mean()));
             return means;
         });
+    }
+
+    /** Returns the tokens that the model's run has trained on, which TRL logs with each evaluation; 0 without a run. */
+    public double trainedTokens(SparkSession spark) {
+        RunFolders runs = new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration()));
+        return model == null || !runs.isRun(model)
+                ? 0
+                : StepMetrics.tokensSoFar(Reports.lines(runs.storage(), runs.open(model)), new WeightedSums());
     }
 
     private Evaluation.Subject subject(Recipe recipe, Storage storage) {
