@@ -15,7 +15,7 @@ from waggle._trl import unknown_keywords
 from waggle.errors import Error
 from waggle.estimator import Method
 from waggle.model import Model
-from waggle.trl import _data, _evaluation, _foreign, _loading, _logs, _reward_funcs, _runs, _table
+from waggle.trl import _data, _evaluation, _foreign, _loading, _logs, _omitted, _reward_funcs, _runs, _table
 from waggle.trl._accelerator import Accelerator
 from waggle.trl._configs import CONFIGS
 from waggle.trl._flow import Flow
@@ -126,6 +126,7 @@ class Trainer(Outputs):
                 " resume_from_checkpoint=True, or create another trainer)"
             )
         source = self._policy.current(self._scratch)
+        _omitted.warn(plan, source.path)
         estimator, data = self._estimator(plan, source, self.train_dataset, self.eval_dataset)
         flow = self._flow(self._measure(self.eval_dataset) if self.args.eval_on_start else None)
         self._policy.source, self._run = source, _runs.create(self._output, plan, source)

@@ -1,0 +1,62 @@
+"""The loss, sampling and optimizer values that waggle.trl refuses or warns of. The differential suite checks the numbers."""
+
+from types import SimpleNamespace
+
+import pytest
+from waggle.trl import _omitted, _sampling, _table
+from waggle.trl._configs import CONFIGS
+
+
+def plan(kind, **fields):
+    return _table.translate(kind, CONFIGS[kind](**fields))
+
+
+@pytest.mark.parametrize(
+    ("kind", "fields", "remedy"),
+    [
+        ("sft", {"loss_type": "dft"}, "nll"),
+        ("sft", {"optim": "adafactor"}, "adamw_torch"),
+        ("sft", {"lr_scheduler_type": "inverse_sqrt"}, "linear, cosine"),
+        ("sft", {"lr_scheduler_kwargs": {}, "lr_scheduler_type": "cosine_with_min_lr"}, "either min_lr or min_lr_rate"),
+        ("sft", {"lr_scheduler_kwargs": {"num_cycles": 3}, "lr_scheduler_type": "cosine_with_restarts"}, "remove num_cycles"),
+        ("sft", {"router_aux_loss_coef": 0.01}, "set it to 0"),
+        ("dpo", {"loss_type": ["sigmoid", "hinge"]}, "exactly one of"),
+        ("dpo", {"sync_ref_model": True}, "ref_model_mixup_alpha=1"),
+        ("grpo", {"loss_type": "vespo"}, "dapo, grpo"),
+        ("grpo", {"loss_type": "bnpo", "gradient_accumulation_steps": 2}, '"dapo"'),
+        ("grpo", {"importance_sampling_level": "sequence", "delta": 4}, '"token"'),
+        ("grpo", {"entropy_coef": 0.1, "top_entropy_quantile": 0.2}, "either this or"),
+        ("rloo", {"generation_kwargs": {"num_beams": 2, "do_sample": True, "top_k": 5}}, "remove num_beams;"),
+        ("rloo", {"max_completion_length": None}, "a number of tokens"),
+    ],
+)
+def test_a_value_that_waggle_lacks_gets_one_refusal_with_a_remedy(kind, fields, remedy):
+    (refusal,) = plan(kind, **fields).refusals
+    assert refusal.startswith(f"{next(iter(fields))}=")
+    assert remedy in refusal
+
+
+def test_a_compact_adamw_is_listed_and_trains_like_the_default():
+    paged, default = plan("sft", optim="paged_adamw_8bit"), plan("sft")
+    assert (paged.refusals, paged.ignored) == ([], ["optim"])
+    assert (paged.keywords, paged.settings) == (default.keywords, default.settings)
+
+
+def test_generation_kwargs_override_the_sampling_fields():
+    args = CONFIGS["grpo"](top_k=None, top_p=0.9, generation_kwargs={"top_p": 0.5, "min_new_tokens": 3})
+    assert _sampling.settings(args) == {"temperature": 1, "max-tokens": 512, "top-p": 0.5, "min-tokens": 3}
+
+
+def test_a_models_own_dropout_and_router_loss_are_not_dropped_silently():
+    config = {"attention_dropout": 0.0, "resid_pdrop": 0.1, "router_aux_loss_coef": 0.001}
+    dropout, router = _omitted.differences(plan("sft"), config)
+    assert "(resid_pdrop) has no effect" in dropout
+    assert "no load-balancing loss" in router
+    assert not list(_omitted.differences(plan("dpo", router_aux_loss_coef=0), config))
+
+
+@pytest.mark.parametrize(("task", "saved", "warnings"), [(None, None, 1), (None, ["score"], 0), ("SEQ_CLS", None, 0)])
+def test_a_score_head_that_peft_would_freeze_is_not_trained_silently(task, saved, warnings):
+    reward = plan("reward")
+    reward.given["peft_config"] = SimpleNamespace(task_type=task, modules_to_save=saved)
+    assert len(list(_omitted.differences(reward, {}))) == warnings
