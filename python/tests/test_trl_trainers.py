@@ -9,7 +9,7 @@ import waggle
 from peft import LoraConfig, PeftModel
 from safetensors.torch import load_file
 from transformers import AutoModelForCausalLM
-from waggle.trl import DPOConfig, DPOTrainer, RewardConfig, RewardTrainer, SFTConfig, SFTTrainer
+from waggle.trl import DPOConfig, DPOTrainer, RewardConfig, RewardTrainer, SFTConfig, SFTTrainer, TrainerCallback
 
 pytestmark = pytest.mark.usefixtures("spark")
 
@@ -56,6 +56,16 @@ def test_a_model_object_is_trained_in_place(tmp_path):
     trainer = DPOTrainer(model, reference, DPOConfig(tmp_path, **FAST), train_dataset=PAIRS, peft_config=LoraConfig())
     tokens = torch.tensor([[5, 6, 7]])
 
+    class Sampling(TrainerCallback):
+        def on_train_begin(self, args, state, control, **others):
+            model(tokens)
+
+    trainer.add_callback(Sampling)
+    with pytest.raises(waggle.Error, match="it has the initial weights"):
+        trainer.train()
+    with pytest.raises(waggle.Error, match="before its first checkpoint"):
+        trainer.save_model()
+    trainer.remove_callback(Sampling)
     trainer.train()
     trainer.save_model()
 

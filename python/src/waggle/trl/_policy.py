@@ -8,6 +8,8 @@ import os
 import shutil
 import tempfile
 import uuid
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -65,10 +67,22 @@ class Policy:
             )
         return source
 
+    @property
+    def _held(self) -> Any:
+        given = self.plan.given["model"]
+        return given if self._object is None and not _loading.is_name(given) else self._object
+
+    @contextmanager
+    def outdated(self) -> Iterator[None]:
+        """Makes the script's model object fail if it is run, as by a callback that samples from it during training."""
+        with ExitStack() as hooks:
+            if self._held is not None:
+                hooks.enter_context(self._held.get_input_embeddings().register_forward_pre_hook(_refuse_forward))
+            yield
+
     def adopt(self, trained: Model) -> None:
         """Takes a run's result, and updates the objects that the script holds, as training in TRL does."""
-        given = self.plan.given["model"]
-        held = given if self._object is None and not _loading.is_name(given) else self._object
+        held = self._held
         # If updating fails, saving must still write the trained weights.
         self.trained, self._object = trained, None
         self._update(held)
@@ -130,6 +144,8 @@ class Policy:
 
     def _save_object(self, local: Path) -> None:
         """The script may have edited the object since training, such as its generation_config."""
+        if self.source and not self.trained:
+            raise Error("Cannot save the model: training ended before its first checkpoint (call train again)")
         if isinstance(model := self.load(), _WithoutTorch):
             raise Error("Cannot save the model: it has not been trained (call train first)")
         for name, content in self._files.items():
@@ -164,6 +180,10 @@ class _WithoutTorch:
 
     def __getattr__(self, name: str) -> Any:
         raise AttributeError(f"Cannot use trainer.model.{name}: it needs torch and transformers (or use trainer.spark_model)")
+
+
+def _refuse_forward(module: Any, inputs: Any) -> None:
+    raise Error("Cannot run the model object during training: it has the initial weights (load a checkpoint in on_save)")
 
 
 def name_of(model: Any) -> str:

@@ -110,11 +110,13 @@ class Trainer(Outputs):
         start = self.args.resume_from_checkpoint if resume_from_checkpoint is None else resume_from_checkpoint
         flow, run = self._resuming(plan, start) if start else self._starting(plan)
         try:
-            trained = run()
-        except (Error, KeyboardInterrupt):
+            with self._policy.outdated():
+                trained = run()
+        except (Exception, KeyboardInterrupt):
             # In a notebook, the next cell saves what has been trained.
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))
+                print(f"hint: training did not finish; the trainer's model is now the one that {self._run} saved")
             raise
         self._policy.adopt(trained)
         return flow.end()
