@@ -20,6 +20,8 @@ JavaObject = Any
 
 # The jars that were added to a running JVM. Each later SparkContext must ship them too.
 _attached: list[str] = []
+# The context, environment and jars that the JVM was last prepared for.
+_prepared: list[object] = []
 
 
 def is_running() -> bool:
@@ -39,6 +41,18 @@ def java(spark: SparkSession) -> JavaObject:
     jvm = None if ".connect." in type(spark).__module__ else spark._jvm
     if jvm is None:
         raise Error("Cannot use Spark Connect: it has no JVM to train in (use a classic session; unset SPARK_REMOTE)")
+    # The tracker wandb attaches to a run that the script has opened.
+    run = getattr(sys.modules.get("wandb"), "run", None)
+    tracked = {} if run is None else {"WANDB_MODE": "disabled"} if run.disabled else {"WAGGLE_WANDB_RUN": run.id}
+    environment = {**os.environ, **tracked, "WAGGLE_PYTHON": sys.executable}
+    # Preparing takes over a hundred calls into the JVM.
+    if _prepared != [spark.sparkContext, environment, *_attached]:
+        _prepare(spark, jvm, environment)
+        _prepared[:] = [spark.sparkContext, environment, *_attached]
+    return jvm
+
+
+def _prepare(spark: SparkSession, jvm: JavaObject, environment: dict[str, str]) -> None:
     versions.check()
     if not has_waggle(jvm):
         add_to_driver(jvm, jars())
@@ -47,11 +61,7 @@ def java(spark: SparkSession) -> JavaObject:
     _add_to_executors(spark, _attached)
     translate_actions()
     jvm.java.lang.System.setProperty("waggle.command", "waggle")
-    # The tracker wandb attaches to a run that the script has opened.
-    run = getattr(sys.modules.get("wandb"), "run", None)
-    tracked = {} if run is None else {"WANDB_MODE": "disabled"} if run.disabled else {"WAGGLE_WANDB_RUN": run.id}
-    jvm.org.waggle.executor.hub.HubEnvironment.use({**os.environ, **tracked, "WAGGLE_PYTHON": sys.executable})
-    return jvm
+    jvm.org.waggle.executor.hub.HubEnvironment.use(environment)
 
 
 def has_waggle(jvm: JavaObject) -> bool:

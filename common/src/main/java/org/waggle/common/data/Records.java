@@ -1,5 +1,6 @@
 package org.waggle.common.data;
 
+import java.util.regex.Pattern;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -11,11 +12,13 @@ import java.util.stream.Stream;
 
 /** Reads and copies the records that components are, whichever jar defines them. */
 public final class Records {
+    private static final Pattern WORD_BOUNDARY = Pattern.compile("([a-z0-9])([A-Z])");
+
     private Records() {}
 
     /** Returns {@code divideByStd} or {@code DIVIDE_BY_STD} as a recipe writes it: {@code divide-by-std}. */
     public static String kebab(String javaName) {
-        return javaName.replaceAll("([a-z0-9])([A-Z])", "$1-$2")
+        return WORD_BOUNDARY.matcher(javaName).replaceAll("$1-$2")
                 .replace('_', '-')
                 .toLowerCase(Locale.ROOT);
     }
