@@ -1,6 +1,5 @@
 package org.waggle.common.data;
 
-import java.util.regex.Pattern;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -8,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads and copies the records that components are, whichever jar defines them. */
@@ -18,7 +18,9 @@ public final class Records {
 
     /** Returns {@code divideByStd} or {@code DIVIDE_BY_STD} as a recipe writes it: {@code divide-by-std}. */
     public static String kebab(String javaName) {
-        return WORD_BOUNDARY.matcher(javaName).replaceAll("$1-$2")
+        return WORD_BOUNDARY
+                .matcher(javaName)
+                .replaceAll("$1-$2")
                 .replace('_', '-')
                 .toLowerCase(Locale.ROOT);
     }

@@ -1,5 +1,6 @@
 package org.waggle.driver.run;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.SparkSession;
+import org.slf4j.LoggerFactory;
 import org.waggle.common.data.Choice;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
@@ -54,6 +56,7 @@ public final class RunSurroundings implements Surroundings {
     private final Map<String, Map<String, String>> columns;
     private final List<String> models;
     private final LongSupplier executorGpu;
+    private final Set<String> hints = new HashSet<>();
     private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
@@ -140,8 +143,15 @@ public final class RunSurroundings implements Surroundings {
                     model.media()
                             .map(MediaShape::usualSteps)
                             .orElse(model.shape().maxPositions() / 2),
-                    selection -> new LoraSelection(model.shape(), selection).targets());
+                    selection -> new LoraSelection(model.shape(), selection).targets(this::hint));
         });
+    }
+
+    /** A recipe may be resolved several times. */
+    private void hint(String text) {
+        if (hints.add(text)) {
+            LoggerFactory.getLogger(RunSurroundings.class).warn("hint: {}", text);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.waggle.executor.model;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -22,25 +23,31 @@ public record LoraSelection(ModelShape shape, String rule) {
     /**
      * Returns the sorted targets.
      *
+     * @param hints receives a hint if names are skipped, since they may be misspelled
      * @throws RunException if the rule selects nothing, a module that cannot be adapted, or only some of the layers
      */
-    public List<String> targets() {
+    public List<String> targets(Consumer<String> hints) {
         LoraTargets linear = LoraTargets.of(shape);
         String[] parts = rule.split(" ", 2);
         return switch (parts[0]) {
             case "all-linear" -> linear.allLinear();
             case "query-value" -> linear.queryAndValue();
-            case "any-of" -> anyOf(linear, List.of(parts[1].split("[ ,]+", -1)));
+            case "any-of" -> anyOf(linear, List.of(parts[1].split("[ ,]+", -1)), hints);
             case "matching" -> matching(linear, parts[1]);
             default -> throw invalid("must be all-linear, query-value, any-of NAMES or matching REGEX");
         };
     }
 
-    private List<String> anyOf(LoraTargets linear, List<String> names) {
-        requireLinear(endsWithAny(names.stream()
+    private List<String> anyOf(LoraTargets linear, List<String> names, Consumer<String> hints) {
+        List<String> skipped = names.stream()
                 .filter(name -> linear.modules().stream().noneMatch(endsWithAny(List.of(name))))
-                .toList()));
-        return shortened(linear, endsWithAny(names));
+                .toList();
+        requireLinear(endsWithAny(skipped));
+        List<String> targets = shortened(linear, endsWithAny(names));
+        if (!skipped.isEmpty()) {
+            hints.accept("the model has no linear layers named %s; LoRA adapts %s".formatted(skipped, targets));
+        }
+        return targets;
     }
 
     private List<String> matching(LoraTargets linear, String regex) {

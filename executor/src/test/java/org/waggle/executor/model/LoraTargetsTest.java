@@ -3,6 +3,7 @@ package org.waggle.executor.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,8 +47,17 @@ class LoraTargetsTest {
         "bert, any-of dense q_proj, dense"
     })
     void aRuleSelectsTheModulesThatTheModelHas(String type, String rule, String targets) {
-        assertThat(String.join(" ", new LoraSelection(shape(type), rule).targets()))
+        assertThat(String.join(" ", new LoraSelection(shape(type), rule).targets(hint -> {})))
                 .isEqualTo(targets);
+    }
+
+    @Test
+    void aSkippedNameGetsAHint() {
+        List<String> hints = new ArrayList<>();
+
+        new LoraSelection(shape("llama"), "any-of q_proj v_porj").targets(hints::add);
+
+        assertThat(hints).containsExactly("the model has no linear layers named [v_porj]; LoRA adapts [q_proj]");
     }
 
     @ParameterizedTest
@@ -60,7 +70,7 @@ class LoraTargetsTest {
         "matching (q, must be a regular expression: Unclosed group"
     })
     void aRuleThatCannotBeFollowedIsRefused(String rule, String reason) {
-        assertThatThrownBy(new LoraSelection(shape("llama"), rule)::targets)
+        assertThatThrownBy(() -> new LoraSelection(shape("llama"), rule).targets(hint -> {}))
                 .hasMessageContainingAll("Invalid LoRA targets: " + rule, reason);
     }
 
