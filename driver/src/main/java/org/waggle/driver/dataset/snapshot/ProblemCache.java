@@ -11,6 +11,7 @@ import org.waggle.common.data.Problem;
 /** What a JVM keeps of the problems that it has read: the row groups used last, up to a number of bytes. */
 final class ProblemCache {
     private static final long MOST_BYTES = 128L << 20;
+    private static final int MOST_READERS = 4096;
     private static final ProblemCache SHARED = new ProblemCache(MOST_BYTES);
 
     private final long mostBytes;
@@ -30,10 +31,13 @@ final class ProblemCache {
     /**
      * The problem in a row of a file.
      *
-     * @param file its path
+     * @param file identifies its contents
      * @param open opens the file, if nobody has
      */
     Problem problem(String file, long row, Supplier<ProblemReader> open) {
+        if (readers.size() > MOST_READERS) {
+            readers.clear();
+        }
         ProblemReader reader = readers.computeIfAbsent(file, key -> open.get());
         ProblemReader.Place place = reader.place(row);
         return block(new Key(file, place.group()), reader).get(place.row());

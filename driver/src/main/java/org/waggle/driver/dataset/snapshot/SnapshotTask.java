@@ -3,6 +3,7 @@ package org.waggle.driver.dataset.snapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.LabelledReply;
 import org.waggle.common.data.Preference;
@@ -25,6 +26,7 @@ import org.waggle.executor.task.RowTask;
  * @param parts its files
  * @param absent names of the columns that some of its problems have no value in
  * @param sourceColumns the columns that rewards receive under their own names
+ * @param id tells this snapshot from an earlier one in the same folder, whose rows a JVM may have cached
  */
 public record SnapshotTask(
         RowTask settings,
@@ -32,11 +34,23 @@ public record SnapshotTask(
         String folder,
         List<Part> parts,
         Set<String> absent,
-        SourceColumns sourceColumns)
+        SourceColumns sourceColumns,
+        UUID id)
         implements Task {
     /** Copies the set. */
     public SnapshotTask {
         absent = Set.copyOf(absent);
+    }
+
+    /** Opens the snapshot that is in the folder now. */
+    public SnapshotTask(
+            RowTask settings,
+            SerializableStorage hadoop,
+            String folder,
+            List<Part> parts,
+            Set<String> absent,
+            SourceColumns sourceColumns) {
+        this(settings, hadoop, folder, parts, absent, sourceColumns, UUID.randomUUID());
     }
 
     /** Returns this task without the problems whose completion is labelled as bad. */
@@ -44,7 +58,7 @@ public record SnapshotTask(
         List<Part> rest = parts.stream()
                 .filter(part -> !part.file().startsWith(BucketFiles.prefix(Fate.NEGATIVE)))
                 .toList();
-        return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns);
+        return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns, id);
     }
 
     @Override
@@ -71,7 +85,8 @@ public record SnapshotTask(
 
     private Problem read(Part part, long row) {
         Path file = new Path(folder, part.file());
-        return ProblemCache.shared().problem(file.toString(), row, () -> ProblemReader.open(hadoop.open(), file));
+        return ProblemCache.shared()
+                .problem(id + "/" + part.file(), row, () -> ProblemReader.open(hadoop.open(), file));
     }
 
     private List<Part> of(Split split) {
