@@ -1,6 +1,7 @@
 """What a TRL script finds in output_dir and in its model objects after training."""
 
 import json
+import shutil
 from pathlib import Path
 
 import pytest
@@ -8,7 +9,7 @@ import torch
 import waggle
 from peft import LoraConfig, PeftModel
 from safetensors.torch import load_file
-from transformers import AutoModelForCausalLM
+from transformers import AutoModelForCausalLM, AutoTokenizer
 from waggle.trl import DPOConfig, DPOTrainer, RewardConfig, RewardTrainer, SFTConfig, SFTTrainer, TrainerCallback
 
 pytestmark = pytest.mark.usefixtures("spark")
@@ -58,6 +59,8 @@ def test_a_model_object_is_trained_in_place(tmp_path):
 
     class Sampling(TrainerCallback):
         def on_train_begin(self, args, state, control, **others):
+            with pytest.raises(waggle.Error, match="it has the initial weights"):
+                model.save_pretrained(tmp_path / "early")
             model(tokens)
 
     trainer.add_callback(Sampling)
@@ -87,3 +90,31 @@ def test_a_model_that_the_script_loaded_from_the_trainer_gets_adapter_and_head(t
 
     margins = [score(pair["prompt"] + pair["chosen"]) - score(pair["prompt"] + pair["rejected"]) for pair in PAIRS]
     assert trainer.evaluate(PAIRS)["eval_margin"] == pytest.approx(sum(margins) / len(PAIRS), abs=1e-4)
+
+
+def test_a_run_in_a_deleted_folder_reads_its_own_rows(tmp_path):
+    model, tokenizer = AutoModelForCausalLM.from_pretrained(BASE), AutoTokenizer.from_pretrained(BASE)
+    for row in TEXTS[:2]:
+        ids = tokenizer(row["text"] + tokenizer.eos_token, return_tensors="pt").input_ids
+
+        result = SFTTrainer(BASE, SFTConfig(tmp_path / "out", **FAST), train_dataset=[row]).train()
+
+        assert result.training_loss == pytest.approx(model(ids, labels=ids).loss.item(), abs=1e-5)
+        shutil.rmtree(tmp_path / "out")
+
+
+def test_the_best_checkpoint_exists_when_none_was_due_and_names_a_changed_base(tmp_path):
+    model = AutoModelForCausalLM.from_pretrained(BASE)
+    model.resize_token_embeddings(model.config.vocab_size + 1, mean_resizing=False)
+    steps = {"max_steps": 2, "per_device_train_batch_size": 1, "gradient_accumulation_steps": 3, "save_strategy": "steps"}
+    # The loss falls, so the first step is the best.
+    best = {"eval_strategy": "steps", "eval_steps": 1, "metric_for_best_model": "loss", "greater_is_better": True}
+    args = SFTConfig(tmp_path, save_total_limit=1, **FAST | steps | best)
+    trainer = SFTTrainer(model, args, train_dataset=TEXTS, eval_dataset=TEXTS, peft_config=LoraConfig())
+
+    with pytest.warns(UserWarning, match="works only with the changed base model"):
+        trainer.train()
+
+    assert trainer.state.best_model_checkpoint == str(tmp_path / "checkpoint-1")
+    assert (tmp_path / "checkpoint-1/adapter_model.safetensors").is_file()
+    assert [entry["epoch"] for entry in trainer.state.log_history[:2]] == [0.75, 1]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any
 
@@ -11,7 +12,7 @@ from waggle.trl._handler import CallbackHandler
 from waggle.trl._state import TrainerControl, TrainerState
 
 
-class Events:
+class Events(ABC):
     """A trainer's state and callbacks.
 
     Attributes:
@@ -67,6 +68,10 @@ class Events:
         self.control.should_evaluate = False
         self._fire("on_evaluate", metrics=metrics)
         return metrics
+
+    @abstractmethod
+    def _export_checkpoint(self, step: int) -> None:
+        """Writes checkpoint-N for a step that the run has saved."""
 
     def _fire(self, event: str, **given: Any) -> None:
         self.control = self.callback_handler.call_event(

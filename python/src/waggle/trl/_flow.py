@@ -38,6 +38,7 @@ class Flow:
         self._trained: list[_logs.Line] = []
         self._unlogged: list[_logs.Line] = []
         self._updates = 1
+        self._epoch_scale = 1.0
         self._started = 0.0
         self.step = 0
 
@@ -95,6 +96,11 @@ class Flow:
         state, self._updates = self._state, plan["updates_per_step"]
         state.max_steps = plan["steps"] * self._updates
         state.num_train_epochs = math.ceil(plan["passes"])
+        if self._trainer._kind not in _logs.ONLINE:
+            # Within an epoch, transformers counts micro-batches, of which the last update may have fewer.
+            args = self._args
+            batches = math.ceil(plan["rows"] / (args.per_device_train_batch_size * args.num_devices))
+            self._epoch_scale = (batches + -batches % args.gradient_accumulation_steps) / batches
         for name in ("logging_steps", "eval_steps", "save_steps"):
             if (interval := getattr(self._args, name)) is not None:
                 setattr(state, name, math.ceil(interval * state.max_steps if interval < 1 else interval))
@@ -124,7 +130,8 @@ class Flow:
         self.step = line["step"]
         state.global_step = self.step * self._updates
         # An environment that generates its problems has one epoch, like an iterable dataset.
-        state.epoch = line.get("data/epoch", state.global_step / state.max_steps)
+        whole, part = divmod(line.get("data/epoch", state.global_step / state.max_steps), 1)
+        state.epoch = whole + part * self._epoch_scale
         if self._trainer._counts_tokens:
             state.num_input_tokens_seen = int(line.get("num_tokens", 0))
         self._unlogged.append(line)
@@ -201,7 +208,7 @@ class Flow:
 
     def _obey(self) -> None:
         """Logs, evaluates and saves. The callbacks of each can still ask for the next."""
-        trainer, state = self._trainer, self._state
+        trainer, state, is_best = self._trainer, self._state, False
         if trainer.control.should_log and self._unlogged:
             lines, self._unlogged = self._unlogged, []
             trainer.log(_logs.training(trainer._kind, lines))
@@ -209,10 +216,13 @@ class Flow:
             is_best = self._update_best(trainer._evaluated(self.evaluate()))
             if self._args.save_strategy == "best":
                 trainer.control.should_save = is_best
-        if trainer.control.should_save:
+        # The run keeps its best step, so best_model_checkpoint must exist even if no checkpoint is due.
+        if trainer.control.should_save or (is_best and state.best_global_step == state.global_step):
             if state.best_global_step == state.global_step:
                 state.best_model_checkpoint = os.path.join(self._args.output_dir, f"checkpoint-{state.global_step}")
             self.save()
+            trainer._export_checkpoint(self.step)
+        if trainer.control.should_save:
             trainer.control.should_save = False
             trainer._fire("on_save")
 

@@ -21,6 +21,7 @@ from waggle.errors import Error
 from waggle.trl._changes import base_tensors, changed_settings, changed_weights, is_same_tokenizer
 
 _ADAPTER_CONFIG = "adapter_config.json"
+_COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
 _SETTINGS_FILES = ["config.json", "generation_config.json", _ADAPTER_CONFIG, "model.safetensors.index.json", "waggle_*"]
 # An adapter brings its own head and tokenizer, so it still fits a base that differs in these.
@@ -83,6 +84,12 @@ def rebase(folder: str | Path, base: str) -> None:
     name, revision = _with_revision(base)
     config = json.loads(file.read_bytes()) | {"base_model_name_or_path": name, "revision": revision}
     file.write_text(json.dumps(config, indent=2) + "\n")
+
+
+def changed_base(folder: Path) -> str | None:
+    """Returns the base that the adapter in a folder names, if that is a copy which `source` saved."""
+    base = json.loads((folder / _ADAPTER_CONFIG).read_bytes())["base_model_name_or_path"] or ""
+    return base if Path(base).name.startswith(_COPY) else None
 
 
 def _of_name(name: str, tokenizer: Any, scratch: Path) -> Source:
@@ -216,7 +223,7 @@ def _saved(scratch: Path, write: Callable[[Path], None], reason: str) -> str:
         draft = Path(temporary, "model")
         draft.mkdir()
         write(draft)
-        folder = scratch.absolute() / _digest(draft)
+        folder = scratch.absolute() / (_COPY + _digest(draft))
         if not folder.exists():
             draft.rename(folder)
     print(f"hint: {reason}; using a copy in {folder}")

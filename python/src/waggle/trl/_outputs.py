@@ -130,12 +130,6 @@ class Outputs(Events):
                 commit_message=message,
             )
 
-    def _fire(self, event: str, **given: Any) -> None:
-        # Callbacks expect to find the checkpoint.
-        if event == "on_save" and self._running:
-            self._export_checkpoint(self._running.step)
-        super()._fire(event, **given)
-
     def _export_checkpoint(self, step: int) -> None:
         """Writes checkpoint-N, and removes those whose steps the run no longer keeps."""
         folder = self._output / f"checkpoint-{self.state.global_step}"

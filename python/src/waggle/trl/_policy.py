@@ -8,6 +8,7 @@ import os
 import shutil
 import tempfile
 import uuid
+import warnings
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
@@ -74,10 +75,12 @@ class Policy:
 
     @contextmanager
     def outdated(self) -> Iterator[None]:
-        """Makes the script's model object fail if it is run, as by a callback that samples from it during training."""
+        """Makes the script's model object fail if it is run or saved, as by a callback that samples from it during training."""
         with ExitStack() as hooks:
             if self._held is not None:
-                hooks.enter_context(self._held.get_input_embeddings().register_forward_pre_hook(_refuse_forward))
+                embeddings = self._held.get_input_embeddings()
+                hooks.enter_context(embeddings.register_forward_pre_hook(_refuse_use))
+                hooks.enter_context(embeddings.register_state_dict_pre_hook(_refuse_use))
             yield
 
     def adopt(self, trained: Model) -> None:
@@ -129,6 +132,12 @@ class Policy:
                 self._export(self.trained.path, local)
             else:
                 self._save_object(local)
+            if self.is_adapter and (base := _models.changed_base(local)):
+                warnings.warn(
+                    f"The adapter works only with the changed base model in {base}, which is not saved or pushed with it"
+                    " (keep that folder, or save trainer.model.merge_and_unload())",
+                    stacklevel=1,
+                )
             written = set(os.listdir(local))
         # transformers would prefer an earlier single file to new shards, and combine an adapter with any full weights.
         if stale := [name for name in target.names() if _matches(name, _FULL + _ADAPTER) and name not in written]:
@@ -182,8 +191,8 @@ class _WithoutTorch:
         raise AttributeError(f"Cannot use trainer.model.{name}: it needs torch and transformers (or use trainer.spark_model)")
 
 
-def _refuse_forward(module: Any, inputs: Any) -> None:
-    raise Error("Cannot run the model object during training: it has the initial weights (load a checkpoint in on_save)")
+def _refuse_use(*arguments: Any) -> None:
+    raise Error("Cannot use the model object during training: it has the initial weights (load a checkpoint in on_save)")
 
 
 def name_of(model: Any) -> str:

@@ -81,6 +81,7 @@ public final class StepChannel implements StepListener {
                 .objectNode()
                 .put("finished", finished)
                 .put("steps", schedule.size())
+                .put("rows", first.passes().usedRows())
                 .put("passes", first.passes().after(schedule.size()))
                 .put("updates_per_step", first.phase().updatesPerStep())
                 .toString();
