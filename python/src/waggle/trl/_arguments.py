@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
 from waggle._trl import unknown_keywords
+from waggle.trl._accelerator import Accelerator
 
 # The current names of fields that TRL or transformers renamed.
 RENAMED = {
@@ -193,6 +194,11 @@ class Arguments:
             self.metric_for_best_model = "loss"
         if self.greater_is_better is None and self.metric_for_best_model is not None:
             self.greater_is_better = not self.metric_for_best_model.endswith("loss")
+
+    @property
+    def distributed_state(self) -> Accelerator:
+        """The state of a single process, since the script runs only on the driver."""
+        return Accelerator()
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the fields by name, with the Hub token hidden."""

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import math
+import warnings
+from typing import Any
+
 from waggle.trl._fields import honored
 from waggle.trl._plan import Plan
 
@@ -23,11 +27,25 @@ def translate(plan: Plan) -> None:
         plan.refuse(name, "must be a positive integer")
     if invalid:
         return
+    if plan.is_online and args.num_devices == 1 and not args.generation_batch_size:
+        _infer_devices(args)
     micro_batch = args.per_device_train_batch_size * args.num_devices
     if plan.is_online:
         _rollouts(plan, micro_batch)
     else:
         plan.keywords["batch_size"] = micro_batch * args.gradient_accumulation_steps
+
+
+def _infer_devices(args: Any) -> None:
+    """A script whose groups do not divide one device's batch was written for several, and its launcher said how many."""
+    sampled = args.per_device_train_batch_size * (args.steps_per_generation or args.gradient_accumulation_steps)
+    args.num_devices = args.num_generations // math.gcd(sampled, args.num_generations)
+    if args.num_devices > 1:
+        warnings.warn(
+            f"num_generations={args.num_generations} does not divide one device's {sampled} completions, so the batch is that"
+            f" of {args.num_devices} devices, the fewest that TRL accepts (set num_devices to the script's number of GPUs)",
+            stacklevel=1,
+        )
 
 
 def _rollouts(plan: Plan, micro_batch: int) -> None:
@@ -38,11 +56,7 @@ def _rollouts(plan: Plan, micro_batch: int) -> None:
     if args.generation_batch_size and args.steps_per_generation:
         plan.refuse(name, "set either this or steps_per_generation")
     elif args.num_generations < 2 or sampled % args.num_generations:
-        plan.refuse(
-            "num_generations",
-            f"must be at least 2 and divide the {sampled} completions of a batch; if the script ran on several GPUs,"
-            " set num_devices to their number",
-        )
+        plan.refuse("num_generations", f"must be at least 2 and divide the {sampled} completions of a batch")
     elif sampled < 1 or (sampled % update and (update % sampled or args.num_iterations > 1)):
         plan.refuse(name, f"must give a multiple of the {update} completions of an update, not {sampled}")
     elif update < args.num_generations:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import re
 import shutil
 import tempfile
 from collections.abc import Callable
@@ -24,9 +25,9 @@ _ADAPTER_CONFIG = "adapter_config.json"
 _COPY = "from-memory-"
 _WEIGHT_FILES = ["model*.safetensors", "adapter_model.safetensors"]
 _SETTINGS_FILES = ["config.json", "generation_config.json", _ADAPTER_CONFIG, "model.safetensors.index.json", "waggle_*"]
-# An adapter brings its own head and tokenizer, so it still fits a base that differs in these.
+# An adapter brings its own head and tokenizer, and is trained without dropout, so it fits a base that differs in these.
 _HEADS = ("score.", "classifier.")
-_HEAD_AND_TOKEN_KEYS = {"bos_token_id", "eos_token_id", "id2label", "label2id", "pad_token_id", "problem_type"}
+_ADAPTER_KEYS = re.compile(r"[a-z]+_token_id|id2label|label2id|problem_type|pretraining_tp|.*(dropout|pdrop).*")
 
 
 @dataclass(frozen=True)
@@ -130,7 +131,7 @@ def _of_object(model: Any, tokenizer: Any, scratch: Path) -> Source:
         tokenizer.save_pretrained(copy)
 
     path = _saved(scratch, write, f"the model in memory differs from {name or 'any files'} in {(weights + settings)[0]}")
-    is_same_base = all(key.startswith(_HEADS) for key in weights) and set(settings) <= _HEAD_AND_TOKEN_KEYS
+    is_same_base = all(key.startswith(_HEADS) for key in weights) and all(map(_ADAPTER_KEYS.fullmatch, settings))
     return replace(loaded, path=path, original=original if is_same_base else None)
 
 

@@ -116,7 +116,10 @@ class Trainer(Outputs):
             # In a notebook, the next cell saves what has been trained.
             if flow.step and is_running() and _runs.steps(self._run):
                 self._policy.adopt(Model(self._run.uri))
-                print(f"hint: training did not finish; the trainer's model is now the one that {self._run} saved")
+                print(
+                    f"hint: training did not finish; the trainer's model is now the one that {self._run} saved."
+                    " To continue with its callbacks, call trainer.train(resume_from_checkpoint=True)"
+                )
             raise
         self._policy.adopt(trained)
         return flow.end()

@@ -78,7 +78,7 @@ def test_a_changed_tokenizer_is_saved_with_the_named_model(tmp_path):
 
 
 def test_a_new_classification_head_is_kept(tmp_path):
-    model = AutoModelForSequenceClassification.from_pretrained(TINY, num_labels=1)
+    model = AutoModelForSequenceClassification.from_pretrained(TINY, num_labels=1, attention_dropout=0.1)
 
     found = source(model, None, tmp_path)
 
