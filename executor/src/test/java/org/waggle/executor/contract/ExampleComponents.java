@@ -116,6 +116,8 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.DirectedTask;
 import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Packing;
+import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
@@ -169,6 +171,8 @@ final class ExampleComponents {
             new GymEnvironment("game.py", "Game", true, false, 2, "", 5),
             new HeldOut.Rows("sales.tests", ""),
             new HeldOut.Files("data"),
+            new Preprocessing.Standard(),
+            new Preprocessing.Trl(true, false, true, Packing.BFD, Packing.NONE, 0),
             new Decontamination.None(),
             new Decontamination.NGrams(0.3, 13, "benchmarks/*.jsonl"),
             new ExactMatch(),
