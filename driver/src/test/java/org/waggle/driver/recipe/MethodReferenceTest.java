@@ -67,8 +67,9 @@ class MethodReferenceTest {
     @Test
     void componentsAreThereByNameToo() {
         assertThat(REFERENCE.list())
-                .containsPattern("(?m)^evaluator +best-of-majority, by-column, contamination-audit, diversity, drift,"
-                        + "\\s+greedy,\\s+majority-at-k,\\s+mean-score");
+                .containsPattern(
+                        "(?m)^evaluator +all-rewards, best-of-majority, by-column, contamination-audit, diversity, drift,"
+                                + "\\s+greedy,\\s+majority-at-k,\\s+mean-score");
         assertThat(REFERENCE.page("contamination-audit"))
                 .startsWith("contamination-audit (evaluator): Detects test set contamination")
                 .contains("\n  share            0.6\n");
