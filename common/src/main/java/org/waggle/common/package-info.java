@@ -1,4 +1,7 @@
-/** What driver and executor share: vocabulary, recipe, extension points, codecs; neither Spark nor tensors. */
+/**
+ * Code shared by driver and executors: value types, recipes, extension points and codecs. Uses neither Spark nor
+ * tensors.
+ */
 @NullMarked
 package org.waggle.common;
 

@@ -31,17 +31,17 @@ public record Attention(int heads, int keyValueHeads, int headSize, double scale
         this(heads, keyValueHeads, headSize, 1 / Math.sqrt(headSize), 0, 0);
     }
 
-    /** Returns it with another scale. */
+    /** Returns a copy with another scale. */
     public Attention withScale(double factor) {
         return new Attention(heads, keyValueHeads, headSize, factor, window, softCap);
     }
 
-    /** Returns it with a sliding window. */
+    /** Returns a copy with a sliding window. */
     public Attention withWindow(int tokens) {
         return new Attention(heads, keyValueHeads, headSize, scale, tokens, softCap);
     }
 
-    /** Returns it with a soft cap. */
+    /** Returns a copy with a soft cap. */
     public Attention withSoftCap(double cap) {
         return new Attention(heads, keyValueHeads, headSize, scale, window, cap);
     }

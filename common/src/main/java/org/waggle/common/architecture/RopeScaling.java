@@ -59,13 +59,13 @@ public sealed interface RopeScaling extends Serializable {
     }
 
     /**
-     * Type {@code llama3}: long waves are divided by the factor, short ones kept, those between interpolated
+     * Type {@code llama3}: low frequencies are divided by the factor, high ones kept, and the rest interpolated
      * (arXiv:2407.21783).
      *
-     * @param factor divides the frequencies of waves longer than {@code originalPositions / lowFrequencyFactor}
-     * @param lowFrequencyFactor waves in the original length of the longest that is interpolated
-     * @param highFrequencyFactor waves in the original length of the shortest that is interpolated
-     * @param originalPositions length in tokens that the model was first trained on
+     * @param factor divides the frequencies with wavelengths above {@code originalPositions / lowFrequencyFactor}
+     * @param lowFrequencyFactor original context length divided by the longest interpolated wavelength
+     * @param highFrequencyFactor original context length divided by the shortest interpolated wavelength
+     * @param originalPositions original context length in tokens
      */
     record Llama3(double factor, double lowFrequencyFactor, double highFrequencyFactor, int originalPositions)
             implements RopeScaling {

@@ -4,8 +4,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 
 /**
- * Arrow's memory, outside the Java heap: one root for the whole JVM, and a child for each piece of work, which must be
- * closed and then refuses to have leaked.
+ * Arrow's off-heap allocators: one root per JVM and one child per operation. A child must be closed, which throws if it
+ * leaked memory.
  */
 public final class Allocators {
     private static final BufferAllocator ROOT = new RootAllocator();
@@ -13,9 +13,9 @@ public final class Allocators {
     private Allocators() {}
 
     /**
-     * An allocator for one piece of work.
+     * Creates an allocator for one operation.
      *
-     * @param name what Arrow calls it in its messages
+     * @param name its name in Arrow's error messages
      */
     public static BufferAllocator child(String name) {
         return ROOT.newChildAllocator(name, 0, Long.MAX_VALUE);

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * One Arrow IPC stream with a single record batch: the one thing that goes through a shuffle. After the stream's end
- * mark, where readers of Arrow stop, follow four bytes of CRC-32C, since Arrow itself trusts the lengths in its
- * headers. The bytes are owned and never changed.
+ * An Arrow IPC stream with a single record batch, the form in which groups and items are shuffled. Arrow trusts the
+ * lengths in its headers, so four bytes of CRC-32C follow the end-of-stream marker, where Arrow readers stop. The batch
+ * owns its bytes and never modifies them.
  */
 public final class ArrowBatch implements Serializable {
     static final int CHECKSUM_BYTES = Integer.BYTES;
@@ -16,10 +16,10 @@ public final class ArrowBatch implements Serializable {
     private final int rows;
 
     /**
-     * A batch.
+     * Wraps an encoded stream without copying it.
      *
      * @param ipc the stream, schema included, and its checksum
-     * @param rows number of rows of its record batch, at least 0
+     * @param rows number of rows in the record batch, at least 0
      */
     public ArrowBatch(byte[] ipc, int rows) {
         this.ipc = ipc;
@@ -46,7 +46,7 @@ public final class ArrowBatch implements Serializable {
         return new ArrowBatch(stream, rows);
     }
 
-    /** Whether the bytes are those that were sealed. */
+    /** Returns whether the checksum matches. */
     boolean isSound() {
         return ipc.length >= CHECKSUM_BYTES
                 && ByteBuffer.wrap(ipc).getInt(ipc.length - CHECKSUM_BYTES) == checksum(ipc);

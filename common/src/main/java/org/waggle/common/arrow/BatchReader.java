@@ -41,10 +41,10 @@ final class BatchReader implements Columns {
     }
 
     /**
-     * Opens a batch, reads it and frees its memory, whatever happens. The checksum finds accidents, not malice: a batch
-     * of a stranger needs a signature.
+     * Reads a batch and always frees its memory. The checksum detects corruption, not tampering: a batch from an
+     * untrusted peer needs a signature.
      *
-     * @throws RunException if its schema is another one, or its bytes are damaged
+     * @throws RunException if the schema does not match or the bytes are corrupt
      */
     static <T> T read(ArrowBatch batch, BatchSchema schema, Function<BatchReader, T> body) {
         if (!batch.isSound()) {
@@ -223,7 +223,7 @@ final class BatchReader implements Columns {
         return values;
     }
 
-    /** Length of a list, after a look at its place: a damaged batch must not make us allocate what it says. */
+    /** Returns a list's length after a bounds check, so that a corrupt batch cannot cause a huge allocation. */
     private static int length(ListVector list, int row, int elements) {
         int start = list.getElementStartIndex(row);
         int end = list.getElementEndIndex(row);

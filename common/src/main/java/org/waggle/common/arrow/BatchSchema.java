@@ -5,10 +5,10 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Names the columns of a batch, in the metadata of its Arrow schema.
+ * Identifies a batch's column layout in the metadata of its Arrow schema.
  *
- * @param kind what a row is
- * @param version number of the set of columns, from 1
+ * @param kind content of the batch, such as {@code groups}
+ * @param version version of the layout, from 1
  */
 record BatchSchema(String kind, int version) {
     private static final String KIND = "waggle.kind";

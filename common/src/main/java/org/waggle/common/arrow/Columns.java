@@ -5,8 +5,8 @@ import java.util.Map;
 import org.waggle.common.data.RejectedException;
 
 /**
- * The columns of one batch as arrays, [rows]. They are asked for once each, in the order in which they were written: a
- * reader may go through the bytes once.
+ * The columns of one batch as arrays, [rows]. Read each column once, in the order written, because a reader may be
+ * single-pass.
  */
 interface Columns {
     int rows();
@@ -23,7 +23,7 @@ interface Columns {
 
     List<Map<String, String>> textMaps(String name) throws RejectedException;
 
-    /** Makes something of the columns. */
+    /** Decodes a value from the columns. */
     interface Reading<T> {
         T of(Columns columns) throws RejectedException;
     }

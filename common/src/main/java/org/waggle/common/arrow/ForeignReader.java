@@ -20,9 +20,9 @@ import org.waggle.common.data.RejectedException;
 import org.waggle.common.data.Rejection;
 
 /**
- * Reads a batch of somebody who may mean harm. Arrow's own reader allocates what headers say; this one looks at the
- * file's bytes, where they are, and allocates only what they fill. The schema must be, byte for byte, the one that we
- * write; buffers must follow each other without overlap, so that all texts together are no longer than the file.
+ * Reads a batch from an untrusted peer. Arrow's own reader allocates the sizes that headers claim; this one reads in
+ * place and allocates only for data that is present. The schema must match ours byte for byte. Buffers must be in order
+ * and must not overlap, so the file size bounds the total length of all strings.
  *
  * <p>Layout: Arrow IPC streaming format (https://arrow.apache.org/docs/format/Columnar.html), version 5.
  */
@@ -50,9 +50,9 @@ final class ForeignReader implements Columns {
     /**
      * Reads a whole stream.
      *
-     * @param stream schema, one record batch, end mark and checksum
-     * @param schema what the stream has to begin with
-     * @param mostRows refuses more
+     * @param stream schema, one record batch, end-of-stream marker and checksum
+     * @param schema the expected schema message
+     * @param mostRows maximum number of rows accepted
      */
     static <T> T read(byte[] stream, byte[] schema, int mostRows, Reading<T> reading) throws RejectedException {
         try {
@@ -63,12 +63,12 @@ final class ForeignReader implements Columns {
                     "there are more columns than the schema has");
             return read;
         } catch (RuntimeException e) {
-            // Flatbuffers and byte buffers throw where a place lies outside.
+            // FlatBuffers and ByteBuffer throw on out-of-bounds offsets.
             throw new RejectedException(Rejection.SCHEMA, "the columns are corrupt (" + e + ")");
         }
     }
 
-    /** The first message of a stream that we wrote. */
+    /** Returns the schema message of a trusted stream. */
     static byte[] schema(byte[] stream) {
         return Arrays.copyOf(stream, FRAME_BYTES + little(stream).getInt(Integer.BYTES));
     }
@@ -181,7 +181,7 @@ final class ForeignReader implements Columns {
         return texts;
     }
 
-    /** Where each row's elements begin, and where the last one's end. */
+    /** Reads the offsets of a list column, [rows + 1]. */
     private int[] lists() throws RejectedException {
         node(rows);
         buffer(0);
@@ -193,7 +193,7 @@ final class ForeignReader implements Columns {
             buffer(0);
             return new int[1];
         }
-        // A nested count is a stranger's: what its buffer has not, isn't allocated.
+        // The count is untrusted, so check the buffer's size before allocating.
         ByteBuffer data = buffer((count + 1L) * Integer.BYTES);
         int[] ends = new int[count + 1];
         data.asIntBuffer().get(ends);
@@ -215,7 +215,7 @@ final class ForeignReader implements Columns {
         return buffer((long) count * bytes);
     }
 
-    /** The next buffer, of at least so many bytes. */
+    /** Returns the next buffer, which must hold at least {@code leastBytes}. */
     private ByteBuffer buffer(long leastBytes) throws RejectedException {
         require(buffers < batch.buffersLength(), "a buffer is missing");
         Buffer buffer = batch.buffers(buffers++);

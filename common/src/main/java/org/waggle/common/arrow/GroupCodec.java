@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.waggle.common.data.Group;
 
-/** Groups as Arrow, one row for each completion; order and every bit of every number are kept. */
+/** Encodes groups as Arrow, one row per completion. Preserves order, and numbers bit for bit. */
 public final class GroupCodec {
     private static final BatchSchema SCHEMA = new BatchSchema("groups", 3);
 
     private GroupCodec() {}
 
-    /** Encodes any number of groups, also none. */
+    /** Encodes a list of groups, which may be empty. */
     public static ArrowBatch encode(List<Group> groups) {
         List<GroupColumns.Row<Group>> rows = GroupColumns.rows(groups, Function.identity());
         try (BatchWriter<GroupColumns.Row<Group>> writer = new BatchWriter<>(SCHEMA, rows)) {
@@ -20,9 +20,9 @@ public final class GroupCodec {
     }
 
     /**
-     * Decodes what {@link #encode} made.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws org.waggle.common.failure.RunException if the schema is of another kind or version, or bytes are damaged
+     * @throws org.waggle.common.failure.RunException if the schema's kind or version differs, or the bytes are corrupt
      */
     public static List<Group> decode(ArrowBatch batch) {
         return BatchReader.read(batch, SCHEMA, GroupColumns::read);

@@ -16,9 +16,9 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 
 /**
- * The columns of a group: one row for each completion, and one row without tokens for a group that has none. Column
- * {@code size} is the number of completions of the group, on each of its rows; what is long and the same for the whole
- * group (problem and prompt tokens) is filled in its first row only.
+ * The columns of a group: one row per completion, or one placeholder row for an empty group. Every row has the group
+ * size in column {@code size}. Large shared values (problem and prompt tokens) are stored only in the group's first
+ * row.
  */
 final class GroupColumns {
     private static final int[] NO_TOKENS = {};
@@ -38,8 +38,8 @@ final class GroupColumns {
     /**
      * One row.
      *
-     * @param owner what the group belongs to, such as a scored group
-     * @param place which completion it is, from 0; 0 also where there is none
+     * @param owner the object that contains the group, such as a scored group
+     * @param place index of the completion; 0 for an empty group
      */
     record Row<T>(T owner, Group group, int place) {
         Completion completion() {

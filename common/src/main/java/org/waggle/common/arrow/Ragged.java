@@ -15,11 +15,11 @@ import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.complex.ListVector;
 
-/** Fills lists and texts of uneven length with few copies: an array at a time, never a number at a time. */
+/** Fills Arrow vectors of variable-length lists and strings, using bulk array copies. */
 final class Ragged {
     private Ragged() {}
 
-    /** Gives each row of a list its place among the elements and returns their number. */
+    /** Writes the offsets of a list vector and returns the total number of elements. */
     static <T> int offsets(ListVector list, List<T> rows, ToIntFunction<T> length) {
         list.setInitialCapacity(rows.size());
         list.allocateNew();

@@ -18,7 +18,7 @@ public final class ScoredGroupCodec {
 
     private ScoredGroupCodec() {}
 
-    /** Encodes any number of scored groups, also none. */
+    /** Encodes a list of scored groups, which may be empty. */
     public static ArrowBatch encode(List<ScoredGroup> groups) {
         List<Row<ScoredGroup>> rows = GroupColumns.rows(groups, ScoredGroup::group);
         try (BatchWriter<Row<ScoredGroup>> writer = new BatchWriter<>(SCHEMA, rows)) {
@@ -31,9 +31,9 @@ public final class ScoredGroupCodec {
     }
 
     /**
-     * Decodes what {@link #encode} made.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws org.waggle.common.failure.RunException if the schema is of another kind or version, or bytes are damaged
+     * @throws org.waggle.common.failure.RunException if the schema's kind or version differs, or the bytes are corrupt
      */
     public static List<ScoredGroup> decode(ArrowBatch batch) {
         return BatchReader.read(batch, SCHEMA, ScoredGroupCodec::read);

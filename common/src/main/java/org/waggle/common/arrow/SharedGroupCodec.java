@@ -20,7 +20,7 @@ public final class SharedGroupCodec {
 
     private SharedGroupCodec() {}
 
-    /** Encodes any number of shared groups, also none. */
+    /** Encodes a list of shared groups, which may be empty. */
     public static ArrowBatch encode(List<SharedGroup> groups) {
         try (BatchWriter<SharedGroup> writer = new BatchWriter<>(SCHEMA, groups)) {
             writer.texts("sender", SharedGroup::sender)
@@ -48,21 +48,21 @@ public final class SharedGroupCodec {
     }
 
     /**
-     * Decodes what {@link #encode} made.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws org.waggle.common.failure.RunException if the schema is of another kind or version, or bytes are damaged
+     * @throws org.waggle.common.failure.RunException if the schema's kind or version differs, or the bytes are corrupt
      */
     public static List<SharedGroup> decode(ArrowBatch batch) {
         return BatchReader.read(batch, SCHEMA, SharedGroupCodec::own);
     }
 
     /**
-     * Decodes what somebody says to be made by {@link #encode}, whoever that is: memory is bounded by the bytes that
-     * are there, whatever they say.
+     * Decodes untrusted bytes in the format of {@link #encode}. The input's size bounds memory use, whatever its
+     * headers claim.
      *
-     * @param ipc bytes as of {@link ArrowBatch#ipc}
-     * @param mostGroups refuses more
-     * @throws RejectedException if they are anything else
+     * @param ipc bytes as returned by {@link ArrowBatch#ipc}
+     * @param mostGroups maximum number of groups accepted
+     * @throws RejectedException if the bytes are malformed or hold too many groups
      */
     public static List<SharedGroup> decodeForeign(byte[] ipc, int mostGroups) throws RejectedException {
         return ForeignReader.read(ipc, SCHEMA_BYTES, mostGroups, SharedGroupCodec::read);

@@ -11,8 +11,8 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.ValueTargets;
 
 /**
- * Training items as Arrow, one row for each sequence. Column {@code sequences} is the number of sequences of the item,
- * on each of its rows; a prompt that equals the one before it is left out, since items of one group follow each other.
+ * Encodes training items as Arrow, one row per sequence. Every row has its item's sequence count in column
+ * {@code sequences}. Items of one group are adjacent, so a prompt that equals the previous one is omitted.
  */
 public final class TrainingItemCodec {
     private static final BatchSchema SCHEMA = new BatchSchema("training items", 4);
@@ -24,7 +24,7 @@ public final class TrainingItemCodec {
 
     private record Row(TrainingItem item, int sample, TrainingSequence sequence, int[] prompt) {}
 
-    /** Encodes any number of items, also none; each has as many samples as sequences. */
+    /** Encodes a list of items, which may be empty. Each must have as many samples as sequences. */
     public static ArrowBatch encode(List<TrainingItem> items) {
         try (BatchWriter<Row> writer = new BatchWriter<>(SCHEMA, rows(items))) {
             return writer.ints("step", row -> row.item().group().step())
@@ -48,9 +48,9 @@ public final class TrainingItemCodec {
     }
 
     /**
-     * Decodes what {@link #encode} made; equal prompts that follow each other are one array.
+     * Decodes the output of {@link #encode}. Consecutive equal prompts share one array.
      *
-     * @throws org.waggle.common.failure.RunException if the schema is of another kind or version, or bytes are damaged
+     * @throws org.waggle.common.failure.RunException if the schema's kind or version differs, or the bytes are corrupt
      */
     public static List<TrainingItem> decode(ArrowBatch batch) {
         return BatchReader.read(batch, SCHEMA, TrainingItemCodec::read);

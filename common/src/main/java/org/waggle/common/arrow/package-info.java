@@ -1,4 +1,4 @@
-/** What travels between executors: groups and training items as Arrow streams, one schema each. */
+/** Arrow codecs for the groups and training items that executors exchange, with one schema each. */
 @NullMarked
 package org.waggle.common.arrow;
 

@@ -25,8 +25,8 @@ import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Storage;
 
 /**
- * The checkpoints of a run: {@code step-000040/} with its files, and in it {@code manifest.json}, which is written last
- * and whole. A folder without a manifest is a checkpoint that was never finished, and nobody sees it.
+ * The checkpoints of a run, in folders such as {@code step-000040/}. Writing {@code manifest.json}, last and
+ * atomically, commits a checkpoint. Folders without a manifest are ignored.
  */
 public final class CheckpointStore {
     private static final String MANIFEST = "manifest.json";
@@ -37,11 +37,7 @@ public final class CheckpointStore {
     private final Storage storage;
     private final Path root;
 
-    /**
-     * The checkpoints in a folder, which need not exist.
-     *
-     * @param root folder of all checkpoints of the run
-     */
+    /** Opens the checkpoints under {@code root}, which need not exist. */
     public CheckpointStore(Storage storage, Path root) {
         this.storage = storage;
         this.root = root;
@@ -58,9 +54,9 @@ public final class CheckpointStore {
     }
 
     /**
-     * Makes room for the checkpoint after a step: what a driver that died there has left is removed.
+     * Creates an empty folder for a step's checkpoint, removing any files that a crashed driver left there.
      *
-     * @return the folder that its files go into, at their final names
+     * @return the folder, into which files are written under their final names
      */
     public Path begin(int step) {
         Path folder = folder(step);
@@ -78,9 +74,9 @@ public final class CheckpointStore {
     }
 
     /**
-     * Makes a checkpoint visible.
+     * Commits a checkpoint by writing its manifest.
      *
-     * @throws RunException if one of its files is missing or of another length; the checkpoint stays invisible
+     * @throws RunException if a file is missing or has the wrong length; the checkpoint stays uncommitted
      */
     public void commit(Manifest manifest) {
         manifest.files().forEach(file -> verifyLength(manifest, file));
@@ -88,7 +84,7 @@ public final class CheckpointStore {
         storage.replace(new Path(folder(manifest.step()), MANIFEST), manifest.toJson());
     }
 
-    /** Executors that were killed leave behind what they were writing. */
+    /** Deletes the temporary files that killed executors left behind. */
     private void removeUnfinished(Manifest manifest) {
         manifest.files().stream()
                 .map(file -> new Path(folder(manifest.step()), file.path()).getParent())
@@ -107,9 +103,9 @@ public final class CheckpointStore {
     }
 
     /**
-     * Reads every file of every finished checkpoint once.
+     * Verifies every file of every committed checkpoint.
      *
-     * @return what is wrong, by the step of the checkpoint, rising; one that is whole isn't in it
+     * @return an error message for each corrupt checkpoint, by step
      */
     public SortedMap<Integer, String> damage() {
         SortedMap<Integer, String> damage = new TreeMap<>();
@@ -120,7 +116,7 @@ public final class CheckpointStore {
         return damage;
     }
 
-    /** The newest finished checkpoint whose manifest can be read; its files are not looked at. */
+    /** Returns the newest committed checkpoint with a readable manifest, without verifying its files. */
     public Optional<Manifest> latest() {
         List<Manifest> all = list();
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
@@ -144,11 +140,11 @@ public final class CheckpointStore {
     }
 
     /**
-     * The newest checkpoint that is whole: its manifest can be read, and lengths and checksums of its files agree.
+     * Returns the newest checkpoint whose manifest is readable and whose file lengths and checksums match.
      *
-     * @param warning told of each newer one that is skipped, and why
-     * @return nothing if no checkpoint was ever finished
-     * @throws RunException if there are finished checkpoints and none of them is whole
+     * @param warning receives the reason for skipping each newer checkpoint
+     * @return empty if no checkpoint is committed
+     * @throws RunException if all committed checkpoints are corrupt
      */
     public Optional<Manifest> latestIntact(Consumer<String> warning) {
         List<Integer> newestFirst =
@@ -169,19 +165,19 @@ public final class CheckpointStore {
     }
 
     /**
-     * Reads every file of a checkpoint once.
+     * Verifies the length and checksum of every file of a checkpoint.
      *
-     * @throws RunException if a file is missing or differs from what the manifest says; it names the file
+     * @throws RunException naming a file that is missing or does not match the manifest
      */
     public void verify(Manifest manifest) {
         manifest.files().forEach(file -> verify(manifest, file));
     }
 
     /**
-     * Reads every file of one model of a checkpoint once; optimizer shards and other models are not looked at.
+     * Verifies the files of one model in a checkpoint, skipping optimizer shards and other models.
      *
      * @param model the model's folder in the checkpoint
-     * @throws RunException if a file is missing or differs from what the manifest says; it names the file
+     * @throws RunException naming a file that is missing or does not match the manifest
      */
     public void verify(Manifest manifest, String model) {
         manifest.files().stream()
@@ -198,20 +194,16 @@ public final class CheckpointStore {
     }
 
     /**
-     * Removes checkpoints that are no longer wanted, and what unfinished ones before the newest have left behind.
+     * Deletes old checkpoints, including uncommitted ones before the newest committed one.
      *
-     * @param keepLast number of newest ones to keep, at least 1; recovery checkpoints do not count
-     * @param best step of one more to keep
+     * @param keepLast number of recent checkpoints to keep, at least 1; recovery checkpoints do not count
+     * @param best step of the best checkpoint, which is also kept
      */
     public void prune(int keepLast, OptionalInt best) {
         prune(keepLast, best, Set.of());
     }
 
-    /**
-     * As {@link #prune(int, OptionalInt)}.
-     *
-     * @param lasting steps of further ones to keep
-     */
+    /** Prunes like {@link #prune(int, OptionalInt)}, but also keeps the steps in {@code lasting}. */
     public void prune(int keepLast, OptionalInt best, Set<Integer> lasting) {
         List<Integer> finished = steps();
         List<Integer> newest = finished.stream()
@@ -234,7 +226,7 @@ public final class CheckpointStore {
         }
     }
 
-    /** Removes every checkpoint after a step: a run that goes on from there writes its own. */
+    /** Deletes every checkpoint after a step, since a run that resumes from it writes new ones. */
     public void cutAfter(int step) {
         for (FileStatus status : storage.list(root)) {
             if (step(status).orElse(0) > step) {

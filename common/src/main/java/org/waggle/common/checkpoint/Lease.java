@@ -21,14 +21,14 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
 /**
- * The right to write into a run folder, held by one driver at a time. Each holder puts a file {@code epoch-00000N} of
- * its own, one higher than the last, which only one process can; a holder that finds a higher one has lost its right.
+ * A lock that lets one driver at a time write to a run folder. A driver acquires it by exclusively creating the file
+ * {@code epoch-00000N} with the next number. A holder that finds a higher epoch has lost the lease.
  *
- * <p>Who holds the newest epoch is alive as long as its process runs, if it is on this machine, or else as long as its
- * heartbeat is younger than {@link #SILENCE}. Ages are told by the clock of the file system alone.
+ * <p>A local holder is alive while its process runs, and a remote one while its last heartbeat is more recent than
+ * {@link #SILENCE}. Ages are measured only with the file system's clock.
  */
 public final class Lease implements AutoCloseable {
-    /** A holder elsewhere that has not been heard of for that long is dead. */
+    /** Time without a heartbeat after which a remote holder is considered dead. */
     public static final Duration SILENCE = Duration.ofSeconds(60);
 
     private static final Duration BEAT = Duration.ofSeconds(5);
@@ -54,10 +54,10 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Takes the right to write into a run folder.
+     * Acquires the lease of a run folder.
      *
-     * @param folder the run's folder {@code lease}
-     * @throws RunException of kind {@link FailureKind#FENCED} if another driver holds it and lives
+     * @param folder the run's {@code lease} folder
+     * @throws RunException of kind {@link FailureKind#FENCED} if a live driver holds it
      */
     public static Lease acquire(Storage storage, Path folder) {
         make(storage, folder);
@@ -75,7 +75,7 @@ public final class Lease implements AutoCloseable {
         return lease;
     }
 
-    /** Lets time pass, so that tests need not wait. */
+    /** A sleep function that tests can replace. */
     @FunctionalInterface
     public interface Pause {
         /** Waits. */
@@ -83,12 +83,11 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Takes the right as {@link #acquire} does, and waits where a holder elsewhere may be dead: until it has been
-     * silent for {@link #SILENCE}, or is heard of, which tells that it lives. For drivers that are started again
-     * wherever there is room.
+     * Acquires the lease like {@link #acquire}, but first waits until a remote holder sends a heartbeat or has sent
+     * none for {@link #SILENCE}. For drivers that a cluster may restart on another machine.
      *
-     * @param log gets one line that says why the driver waits
-     * @throws RunException of kind {@link FailureKind#FENCED} if another driver holds it and lives
+     * @param log receives one line with the reason for waiting
+     * @throws RunException of kind {@link FailureKind#FENCED} if a live driver holds it
      */
     public static Lease inherit(Storage storage, Path folder, Consumer<String> log, Pause pause) {
         make(storage, folder);
@@ -106,7 +105,7 @@ public final class Lease implements AutoCloseable {
         return acquire(storage, folder);
     }
 
-    /** What can't be written is the user's to change. */
+    /** Creates the folder, and reports a failure as a user error. */
     private static void make(Storage storage, Path folder) {
         try {
             storage.makeFolder(folder);
@@ -120,13 +119,13 @@ public final class Lease implements AutoCloseable {
                 && !holder(storage, path(folder, EPOCH, epoch)).isOnThisMachine();
     }
 
-    /** Number of this holding, from 1; higher than that of every earlier one. */
+    /** Returns this lease's epoch, which starts at 1 and increases with each holder. */
     public int epoch() {
         return epoch;
     }
 
     /**
-     * Makes sure that nobody has taken over; to be called before each write that makes something visible.
+     * Checks that this driver still holds the lease. Call it before each write that commits output.
      *
      * @throws RunException of kind {@link FailureKind#FENCED} if a driver with a higher epoch has started
      */
@@ -138,7 +137,7 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /** Gives the right back, so that the next driver need not wait. */
+    /** Releases the lease, so that the next driver need not wait. */
     @Override
     public void close() {
         beats.cancel(false);
@@ -173,7 +172,7 @@ public final class Lease implements AutoCloseable {
                 .forEach(storage::delete);
     }
 
-    /** Why the holder of an epoch counts as alive; nothing if it doesn't. */
+    /** Returns why an epoch's holder is considered alive, or empty if it is not. */
     private static Optional<String> living(Storage storage, Path folder, int epoch) {
         if (epoch == 0 || storage.exists(path(folder, "released-", epoch))) {
             return Optional.empty();
@@ -236,7 +235,7 @@ public final class Lease implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Epoch in a file's name; the largest number for a file of another kind. */
+    /** Returns the epoch in a file's name, or {@code Integer.MAX_VALUE} if it has none. */
     private static int number(Path path) {
         String name = path.getName();
         String digits = name.substring(name.indexOf('-') + 1);

@@ -8,13 +8,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * The process that holds a run folder.
+ * The process that holds a run's lease.
  *
- * @param host name of its machine or container, for people
- * @param machine where its process id means something: the boot of the kernel and the namespace of process ids, since
- *     containers may share a host name
- * @param pid its process id there
- * @param started when it was started, in ISO 8601; tells it from a later process with the same id
+ * @param host host name, for messages
+ * @param machine kernel boot id and PID namespace, which scope the process id, since containers may share a host name
+ * @param pid process id
+ * @param started start time in ISO 8601, to detect a reused process id
  */
 record LeaseHolder(String host, String machine, long pid, String started) {
     private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
@@ -29,7 +28,7 @@ record LeaseHolder(String host, String machine, long pid, String started) {
         return machine.equals(localMachine());
     }
 
-    /** Whether the process runs; asks this machine, so the holder must be on it. */
+    /** Returns whether the process is running. Valid only for a holder on this machine. */
     boolean isRunning() {
         return ProcessHandle.of(pid)
                 .filter(process -> process.isAlive() && started(process).equals(started))

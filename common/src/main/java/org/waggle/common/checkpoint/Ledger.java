@@ -16,9 +16,9 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 
 /**
- * Proof that no group was lost or trained on twice: which optimizer update consumed which group. One file for each
- * checkpoint, {@code step-000040.jsonl}, with what was consumed since the one before; it is written before the
- * checkpoint's manifest and never changed afterwards.
+ * Records which optimizer update consumed which group, to prove that none was lost or trained on twice. Each checkpoint
+ * has one file, such as {@code step-000040.jsonl}, with the entries since the previous checkpoint. It is written before
+ * the manifest and never modified.
  */
 public final class Ledger {
     private static final Pattern NAME = Pattern.compile("step-(\\d{6,9})\\.jsonl");
@@ -37,13 +37,13 @@ public final class Ledger {
         this.folder = folder;
     }
 
-    /** Remembers a consumption until the next {@link #write}. */
+    /** Buffers an entry until the next {@link #write}. */
     public void add(LedgerEntry entry) {
         pending.add(entry);
     }
 
     /**
-     * Writes what was added since the last time, also if that is nothing.
+     * Writes the buffered entries, or an empty file if there are none.
      *
      * @param step step of the checkpoint that is about to be committed
      */
@@ -57,7 +57,7 @@ public final class Ledger {
         pending.clear();
     }
 
-    /** Deletes what belongs to checkpoints after a step, and forgets what was not yet written. */
+    /** Deletes the ledger files after a step, and discards buffered entries. */
     public void cutAfter(int step) {
         pending.clear();
         storage.list(folder).stream()
@@ -67,18 +67,18 @@ public final class Ledger {
     }
 
     /**
-     * Everything that was written, oldest first.
+     * Returns all written entries, oldest first.
      *
-     * @throws RunException if a file is damaged
+     * @throws RunException if a file is corrupt
      */
     public List<LedgerEntry> entries() {
         return byCheckpoint().values().stream().flatMap(List::stream).toList();
     }
 
     /**
-     * Everything that was written, by the step of the checkpoint that it was written for, rising.
+     * Returns all written entries, by checkpoint step.
      *
-     * @throws RunException if a file is damaged
+     * @throws RunException if a file is corrupt
      */
     public SortedMap<Integer, List<LedgerEntry>> byCheckpoint() {
         SortedMap<Integer, List<LedgerEntry>> entries = new TreeMap<>();
@@ -103,7 +103,7 @@ public final class Ledger {
         }
     }
 
-    /** Step in a file's name; -1 for a file of another kind. */
+    /** Returns the step in a ledger file's name, or -1 for other files. */
     private static int step(Path path) {
         Matcher name = NAME.matcher(path.getName());
         return name.matches() ? Integer.parseInt(name.group(1)) : -1;

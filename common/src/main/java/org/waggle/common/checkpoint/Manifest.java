@@ -9,16 +9,16 @@ import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Json;
 
 /**
- * What a checkpoint consists of; written last, as {@code manifest.json}, it makes the checkpoint visible.
+ * The contents of {@code manifest.json}, which lists a checkpoint's files and is written last to commit it.
  *
- * @param version number of this format
+ * @param version format version
  * @param run name of the run
- * @param step global step over all phases after which it was taken, from 0
+ * @param step global step after which the checkpoint was saved, from 0
  * @param updates optimizer updates so far
- * @param phase name of the phase that it was taken in
- * @param created when, in ISO 8601
- * @param files every file of the checkpoint but this one
- * @param state what else a resumed run has to know; any JSON
+ * @param phase name of the phase at that step
+ * @param created creation time in ISO 8601
+ * @param files all files of the checkpoint except the manifest
+ * @param state other state needed to resume, as arbitrary JSON
  */
 public record Manifest(
         int version,
@@ -58,7 +58,7 @@ public record Manifest(
         return state.path(RECOVERY).asBoolean();
     }
 
-    /** Returns the step of the checkpoint that stands for the run while this one is the latest. */
+    /** Returns the step of the checkpoint that is the run's result while this one is the latest. */
     public int resultStep() {
         return state.path(RESULT).asInt(step);
     }

@@ -9,7 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * The folder of a run and what lies where in it.
+ * The layout of a run folder.
  *
  * @param root the folder, as the user wrote it
  */
@@ -21,9 +21,10 @@ public record RunFolder(Path root) {
     private static final String SCORED_TOKEN = "scored-token.txt";
 
     /**
-     * Makes the folder of a new run. The folder may be there already, but must hold nothing that a run writes.
+     * Creates the folder of a new run. An existing folder may contain only hidden files and startup files, such as the
+     * lease and data snapshots.
      *
-     * @throws RunException of kind {@link FailureKind#INPUT} if it holds something, or can't be written
+     * @throws RunException of kind {@link FailureKind#INPUT} if it contains anything else or is not writable
      */
     public static RunFolder create(Storage storage, Path root) {
         RunFolder folder = new RunFolder(root);
@@ -48,9 +49,9 @@ public record RunFolder(Path root) {
     }
 
     /**
-     * Refuses a folder that holds a run; looks only.
+     * Checks that a folder contains no run, without modifying it.
      *
-     * @throws RunException of kind {@link FailureKind#INPUT} if it does
+     * @throws RunException of kind {@link FailureKind#INPUT} if it contains one
      */
     public static void refuseTaken(Storage storage, Path root) {
         if (storage.exists(new RunFolder(root).recipe())) {
@@ -74,22 +75,22 @@ public record RunFolder(Path root) {
         return folder;
     }
 
-    /** Name of the run: that of the folder. */
+    /** Returns the run's name, which is the folder's name. */
     public String name() {
         return root.getName();
     }
 
-    /** The complete recipe that the run was started with. */
+    /** The resolved recipe that the run was started with. */
     public Path recipe() {
         return new Path(root, "recipe.yaml");
     }
 
-    /** The recipe as it was given, before its defaults were written in. */
+    /** The user's recipe, before defaults were applied. */
     public Path given() {
         return new Path(root, "given.yaml");
     }
 
-    /** Returns whether it holds a run whose recipe, as it was given, passes a test. */
+    /** Returns whether the folder contains a run whose unresolved recipe matches the predicate. */
     public boolean isOf(Storage storage, Predicate<String> given) {
         return storage.exists(recipe())
                 && storage.exists(given())
@@ -105,22 +106,22 @@ public record RunFolder(Path root) {
         return free;
     }
 
-    /** One JSON object for each step and node. */
+    /** The metrics log, with one JSON object per step and node. */
     public Path metrics() {
         return new Path(root, "metrics.jsonl");
     }
 
-    /** The problems of a task whose files were read. */
+    /** The snapshot of the recipe's dataset. */
     public Path data() {
         return new Path(root, DATA);
     }
 
-    /** As {@link #data()}, of a node that has a task of its own. */
+    /** Like {@link #data()}, for a node with its own task. */
     public Path data(String node) {
         return new Path(root, DATA + "-" + node);
     }
 
-    /** As {@link #data()}, of phases that have tasks of their own. */
+    /** Like {@link #data()}, for a phase with its own task. */
     public Path dataOfPhase(String phase) {
         return new Path(root, DATA + "-phases/" + phase);
     }
@@ -135,7 +136,7 @@ public record RunFolder(Path root) {
         return new Path(root, CODE);
     }
 
-    /** What the recipe's relative paths stood for when the run was started. */
+    /** The record of how the recipe's relative paths resolved when the run started. */
     public Path paths() {
         return new Path(root, PATHS);
     }
@@ -155,27 +156,27 @@ public record RunFolder(Path root) {
         return new Path(root, "previews");
     }
 
-    /** What {@link CheckpointStore} keeps. */
+    /** The folder of the {@link CheckpointStore}. */
     public Path checkpoints() {
         return new Path(root, "checkpoints");
     }
 
-    /** What {@link Ledger} keeps. */
+    /** The folder of the {@link Ledger}. */
     public Path ledger() {
         return new Path(root, "ledger");
     }
 
-    /** What {@link Lease} keeps. */
+    /** The folder of the {@link Lease}. */
     public Path lease() {
         return new Path(root, LEASE);
     }
 
-    /** What a run drew from peers, and refused of theirs. */
+    /** The record of the peers' rollouts that the run used or rejected. */
     public Path exchange() {
         return new Path(root, "exchange");
     }
 
-    /** Which executors stages ran on, in a line, as the run was last started. */
+    /** A one-line description of stage placement at the run's latest start. */
     public Path placement() {
         return new Path(root, "placement.txt");
     }
@@ -185,7 +186,7 @@ public record RunFolder(Path root) {
         return new Path(root, SCORED_TOKEN);
     }
 
-    /** A page for people. */
+    /** The HTML report. */
     public Path report() {
         return new Path(root, "report.html");
     }

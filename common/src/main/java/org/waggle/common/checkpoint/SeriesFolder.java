@@ -11,7 +11,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
 /**
- * The folder of a series of runs and what lies where in it.
+ * The folder layout of a series of scheduled runs.
  *
  * @param root the folder, as the user wrote it
  */
@@ -19,17 +19,17 @@ public record SeriesFolder(Path root) {
     private static final String RUNS = "runs";
     private static final Pattern RUN = Pattern.compile("\\d{6,9}");
 
-    /** What {@link Lease} keeps: one driver at a time makes the next run. */
+    /** The folder of the {@link Lease}, which lets only one driver at a time add a run. */
     public Path lease() {
         return new Path(root, "lease");
     }
 
-    /** Where the model of a run lies that did not fall behind; {@link Promoted}. */
+    /** The file that points to the promoted model; see {@link Promoted}. */
     public Path promoted() {
         return new Path(root, "promoted.json");
     }
 
-    /** How the last call has ended; one JSON object. */
+    /** The outcome of the latest invocation, as one JSON object. */
     public Path outcome() {
         return new Path(root, "outcome.json");
     }
@@ -43,17 +43,17 @@ public record SeriesFolder(Path root) {
         return new RunFolder(new Path(root, name(number)));
     }
 
-    /** How files of the series name a run: {@code runs/000012}. */
+    /** Returns a run's path relative to the series folder, such as {@code runs/000012}. */
     public static String name(int number) {
         return "%s/%06d".formatted(RUNS, number);
     }
 
-    /** How a run has ended; there once it has. One JSON object. */
+    /** A run's outcome as one JSON object, written when the run ends. */
     public Path outcome(int number) {
         return new Path(run(number).root(), "outcome.json");
     }
 
-    /** Numbers of the runs whose folders are there, rising. */
+    /** Returns the numbers of the existing run folders, in ascending order. */
     public List<Integer> runs(Storage storage) {
         return storage.list(new Path(root, RUNS)).stream()
                 .filter(FileStatus::isDirectory)
@@ -65,10 +65,9 @@ public record SeriesFolder(Path root) {
     }
 
     /**
-     * The promoted model.
+     * Returns the promoted model, or empty if no run has been promoted.
      *
-     * @return nothing as long as no run was promoted
-     * @throws RunException if the file is damaged
+     * @throws RunException if the file is corrupt
      */
     public Optional<Promoted> promoted(Storage storage) {
         if (!storage.exists(promoted())) {
@@ -82,7 +81,7 @@ public record SeriesFolder(Path root) {
         }
     }
 
-    /** Makes another model the promoted one, at once and whole. */
+    /** Atomically replaces the pointer to the promoted model. */
     public void promote(Storage storage, Promoted promoted) {
         storage.replace(promoted(), Json.page(promoted));
     }
@@ -92,9 +91,9 @@ public record SeriesFolder(Path root) {
      *
      * @param run number of the run
      * @param step step of its checkpoint
-     * @param model the model's folder, from the series' folder on
-     * @param metric EVALUATOR/METRIC that decided
-     * @param score its value
+     * @param model the model's folder, relative to the series folder
+     * @param metric the promotion metric, as EVALUATOR/METRIC
+     * @param score the metric's value
      */
     public record Promoted(int run, int step, String model, String metric, double score) {}
 }

@@ -1,4 +1,4 @@
-/** What a run leaves on disk: its folder, checkpoints, lease and ledger. */
+/** The persistent state of a run: its folder, checkpoints, lease and ledger. */
 @NullMarked
 package org.waggle.common.checkpoint;
 

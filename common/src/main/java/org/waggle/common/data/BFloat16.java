@@ -7,7 +7,7 @@ public final class BFloat16 {
 
     private BFloat16() {}
 
-    /** The nearest value's bits; of two as near, the even one. */
+    /** Returns the bits of the nearest bfloat16, with ties rounded to even. */
     public static short round(float value) {
         if (Float.isNaN(value)) {
             return NAN;
@@ -16,7 +16,7 @@ public final class BFloat16 {
         return (short) ((bits + ROUND + (bits >>> Short.SIZE & 1)) >>> Short.SIZE);
     }
 
-    /** Those of {@code count} values, the first of them at {@code from}. */
+    /** Rounds {@code count} values, starting at index {@code from}. */
     public static short[] round(float[] values, int from, int count) {
         short[] bits = new short[count];
         for (int i = 0; i < count; i++) {
@@ -25,7 +25,7 @@ public final class BFloat16 {
         return bits;
     }
 
-    /** The values of all bits, exactly. */
+    /** Converts bfloat16 values to float32 exactly. */
     public static float[] widen(short[] bits) {
         float[] values = new float[bits.length];
         for (int i = 0; i < values.length; i++) {
@@ -34,7 +34,7 @@ public final class BFloat16 {
         return values;
     }
 
-    /** The value of bits, exactly. */
+    /** Converts a bfloat16 value to float32 exactly. */
     public static float widen(short bits) {
         return Float.intBitsToFloat(bits << Short.SIZE);
     }

@@ -9,18 +9,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One sampled continuation of a prompt, with everything about its making that can't be rebuilt later.
+ * One sampled completion, with the sampling data that cannot be recomputed later.
  *
  * @param sample index within its group, from 0
- * @param tokens sampled token ids, the end-of-sequence token included if it was drawn, [tokens]
- * @param text the tokens decoded, special tokens left out, up to where a stop string begins; the tokens are kept as
- *     they were drawn, as the policy learns from those
- * @param trace what the policy said of each token
+ * @param tokens token ids, including EOS if it was sampled, [tokens]
+ * @param text decoded text without special tokens, cut before any stop string; the tokens are not cut, because the
+ *     policy trains on them
+ * @param trace per-token log-probabilities, entropies and loss mask
  * @param stop why it ended
  * @param origin where in a tree of samples it began
- * @param extra free columns of a sampler, {@link #OPENED} and {@link #GRADIENT_NORM}, by name and in the order of the
- *     names
- * @param attachments what a model generates besides text, by name; see {@link Attachment#OUTPUT}
+ * @param extra metadata sorted by name, such as a sampler's own columns, {@link #OPENED} and {@link #GRADIENT_NORM}
+ * @param attachments non-text output by name; see {@link Attachment#OUTPUT}
  */
 public record Completion(
         int sample,
@@ -32,8 +31,8 @@ public record Completion(
         Map<String, String> extra,
         Map<String, Attachment> attachments) {
     /**
-     * Name in {@code extra} of the tags that the prompt ends with, such as {@code <think>}: the chat templates of
-     * models that reason open them, so the completion only closes them. Absent where the prompt ends otherwise.
+     * Name in {@code extra} of any opening tags at the end of the prompt, such as {@code <think>}. The chat templates
+     * of reasoning models open them, so the completion only closes them.
      */
     public static final String OPENED = "opened";
 
@@ -99,7 +98,7 @@ public record Completion(
         return new Completion(index, tokens, text, trace, stop, other, extra, attachments);
     }
 
-    /** The same with another column in {@code extra}. */
+    /** Returns a copy with an entry added to {@code extra}. */
     public Completion with(String name, String value) {
         Map<String, String> more = new TreeMap<>(extra);
         more.put(name, value);
@@ -113,7 +112,7 @@ public record Completion(
         return new Completion(sample, tokens, text, trace, stop, origin, extra, more);
     }
 
-    /** The same with another trace. */
+    /** Returns a copy with another trace. */
     public Completion with(TokenTrace other) {
         return new Completion(sample, tokens, text, other, stop, origin, extra, attachments);
     }

@@ -6,15 +6,15 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * What a key of a recipe is where the recipe leaves it out. A run writes it down, so that another default in a later
- * version never reaches a run that has begun.
+ * The default value of a recipe key. A run stores its resolved values, so changing a default never affects existing
+ * runs.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Default {
     /**
-     * The value as a recipe would have it, in YAML. Of a component or a record only what differs from its own defaults:
-     * what a recipe says beside it changes single keys.
+     * The value in YAML. For a component or record, list only the keys that differ from its own defaults; a recipe can
+     * override them individually.
      */
     String value();
 }

@@ -6,14 +6,14 @@ import java.util.List;
 import org.waggle.common.failure.RunException;
 
 /**
- * Completions of one problem that are judged together: the unit of GRPO, of the shuffle and of exchange.
+ * The completions of one problem, which are scored together: the unit of GRPO, shuffles and rollout sharing.
  *
- * @param id its name in the run
+ * @param id its id in the run
  * @param problem the problem
- * @param promptTokens the prompt as the sampling policy's tokenizer gave it, [prompt tokens]
- * @param policyVersion number of updates that the sampling policy had seen
- * @param settings how tokens were drawn
- * @param completions in order of their sample index
+ * @param promptTokens the prompt, encoded by the sampling policy's tokenizer, [prompt tokens]
+ * @param policyVersion number of updates applied to the sampling policy
+ * @param settings sampling parameters
+ * @param completions ordered by sample index
  */
 public record Group(
         GroupId id,
@@ -34,7 +34,8 @@ public record Group(
     }
 
     /**
-     * The place, from 0, of the completion with a sample index; the two differ where samples were drawn in rounds.
+     * Returns the list position of the completion with a sample index. The two can differ when sampling takes several
+     * rounds.
      *
      * @throws RunException if the group has no such sample
      */

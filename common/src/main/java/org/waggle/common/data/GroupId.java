@@ -4,18 +4,18 @@ import java.io.Serializable;
 import java.util.Comparator;
 
 /**
- * Names one group of completions of a run: one problem of one step, for one node.
+ * Identifies a group within a run: one problem of one step, for one node.
  *
  * @param step global step of the run, from 1
- * @param node index of the node (policy) that trains on it, from 0; who drew it is no part of the name
- * @param ordinal place of the problem among the problems of the step, from 0
+ * @param node index of the node (policy) that trains on it, from 0; another node may have sampled it
+ * @param ordinal index of the problem within the step, from 0
  */
 public record GroupId(int step, int node, int ordinal) implements Serializable, Comparable<GroupId> {
     private static final Comparator<GroupId> ORDER = Comparator.comparingInt(GroupId::step)
             .thenComparingInt(GroupId::node)
             .thenComparingInt(GroupId::ordinal);
 
-    /** The group's own seed below another. */
+    /** Derives this group's seed from a parent seed. */
     public Seed under(Seed seed) {
         return seed.at(step).at(node).at(ordinal);
     }

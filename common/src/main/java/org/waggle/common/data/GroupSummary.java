@@ -5,11 +5,11 @@ import java.util.List;
 import org.waggle.common.failure.RunException;
 
 /**
- * What the driver knows of one group.
+ * The summary of a group that is sent to the driver.
  *
  * @param id the group
  * @param problem id of its problem
- * @param samples its completions, in order of their index
+ * @param samples its completions, ordered by sample index
  * @param dropped number of further completions that have no reward, because a channel failed on them or none applies
  * @param logged the metrics that rewards logged for the group
  */
@@ -30,7 +30,7 @@ public record GroupSummary(GroupId id, String problem, List<SampleSummary> sampl
         this(id, problem, samples, 0);
     }
 
-    /** Number of completions that were drawn, dropped ones included. */
+    /** Returns the number of sampled completions, including dropped ones. */
     public int drawn() {
         return samples.size() + dropped;
     }
@@ -53,7 +53,7 @@ public record GroupSummary(GroupId id, String problem, List<SampleSummary> sampl
         return samples.stream().mapToDouble(SampleSummary::reward).toArray();
     }
 
-    /** True if all completions have the same reward, so that they teach nothing about each other. */
+    /** Returns whether all rewards are equal, which leaves no group-relative learning signal. */
     public boolean hasEqualRewards() {
         return samples.stream().mapToDouble(SampleSummary::reward).distinct().count() <= 1;
     }

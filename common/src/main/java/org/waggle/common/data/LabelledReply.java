@@ -1,9 +1,9 @@
 package org.waggle.common.data;
 
 /**
- * A reply that is known to be right or wrong.
+ * A completion with correctness labels.
  *
- * @param text the reply
- * @param labels how right it is, in [0, 1]: of the whole, [1], or of each of its steps, [steps]
+ * @param text the completion
+ * @param labels correctness in [0, 1], of the whole completion, [1], or of each step, [steps]
  */
 public record LabelledReply(String text, double[] labels) {}

@@ -5,17 +5,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Mean and spread of some numbers.
+ * Mergeable statistics for a mean and standard deviation.
  *
- * @param count how many
- * @param mean their mean, 0 for none
- * @param squares sum of their squared distances from it
+ * @param count number of values
+ * @param mean their mean, 0 if there are none
+ * @param squares sum of squared deviations from the mean
  */
 public record Moments(double count, double mean, double squares) implements Serializable {
-    /** Of no numbers. */
+    /** The moments of an empty sample. */
     public static final Moments NONE = new Moments(0, 0, 0);
 
-    /** Of some numbers. */
+    /** Returns the moments of the given values. */
     public static Moments of(double... numbers) {
         double mean = Arrays.stream(numbers).average().orElse(0);
         double squares = Arrays.stream(numbers)
@@ -24,7 +24,7 @@ public record Moments(double count, double mean, double squares) implements Seri
         return new Moments(numbers.length, mean, squares);
     }
 
-    /** Of the rewards of all completions of some groups. */
+    /** Returns the moments of all rewards in the groups. */
     public static Moments ofRewards(List<GroupSummary> groups) {
         return of(groups.stream()
                 .map(GroupSummary::rewards)
@@ -32,7 +32,7 @@ public record Moments(double count, double mean, double squares) implements Seri
                 .toArray());
     }
 
-    /** Both together, by the parallel form of Welford's algorithm. */
+    /** Merges two samples' moments with the parallel form of Welford's algorithm. */
     public Moments and(Moments more) {
         double both = count + more.count;
         if (both == 0) {
@@ -45,7 +45,7 @@ public record Moments(double count, double mean, double squares) implements Seri
                 squares + more.squares + distance * distance * count * more.count / both);
     }
 
-    /** The standard deviation, with the count as divisor; 0 for none. */
+    /** Returns the population standard deviation, or 0 for an empty sample. */
     public double deviation() {
         return Math.sqrt(squares / Math.max(1, count));
     }

@@ -3,12 +3,12 @@ package org.waggle.common.data;
 import java.io.Serializable;
 
 /**
- * A selector's decision to train on something: one completion, or several together (a pair, a ranking).
+ * A training item that a selector chose: one completion, or several together (a pair, a ranking).
  *
  * @param group the group
- * @param samples sample indices ({@link Completion#sample}, not places) that form one training item, [1 … k]
+ * @param samples the item's sample indices ({@link Completion#sample}, not list positions), [1 … k]
  * @param weight multiplies the item's loss, finite
- * @param label soft label of the item, where an objective wants one; else 1
+ * @param label soft label if the objective uses one, else 1
  */
 public record Pick(GroupId group, int[] samples, double weight, double label) implements Serializable {
     /** One completion with weight 1. */

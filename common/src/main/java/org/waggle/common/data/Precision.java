@@ -1,6 +1,6 @@
 package org.waggle.common.data;
 
-/** Types of numbers that a model computes in; its master weights, gradients and moments are float32 in any case. */
+/** A model's compute precision. Master weights, gradients and optimizer moments are always float32. */
 public enum Precision {
     /** IEEE single precision. */
     FLOAT32(Float.BYTES),

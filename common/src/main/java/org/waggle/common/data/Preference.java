@@ -1,12 +1,12 @@
 package org.waggle.common.data;
 
 /**
- * Two replies to one problem, of which one is better.
+ * A preference pair: two completions of one problem.
  *
- * @param chosen text of the better one
- * @param rejected text of the worse one
- * @param probability that it is really so, in [0, 1]; 1 for certain
- * @param margin by how much a reward model should score the better one higher, >= 0
+ * @param chosen the preferred completion
+ * @param rejected the other completion
+ * @param probability soft label: the probability that the chosen one is better, in [0, 1]
+ * @param margin how much higher a reward model should score the chosen one, at least 0
  */
 public record Preference(String chosen, String rejected, double probability, double margin) {
     /** A pair without a margin. */
@@ -14,7 +14,7 @@ public record Preference(String chosen, String rejected, double probability, dou
         this(chosen, rejected, probability, 0);
     }
 
-    /** A pair that nobody doubts. */
+    /** A pair with probability 1 and no margin. */
     public Preference(String chosen, String rejected) {
         this(chosen, rejected, 1);
     }

@@ -7,17 +7,17 @@ import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
 
 /**
- * One problem of a task: what the policy sees, and what a reward needs to judge the completion.
+ * One problem of a task: a prompt, and the data that rewards need to score its completions.
  *
- * @param id names the problem within its task, the same for the same question
- * @param prompt the question as text: what the policy continues, or, beside a chat, what people and rewards read
- * @param chat the conversation that the policy continues instead; {@link Chat#NONE} where the prompt says all
- * @param answer reference answer, empty where a task has none
- * @param extra whatever else the task's rewards want, by name and in the order of the names
+ * @param id identifies the problem within its task; equal for equal questions
+ * @param prompt the prompt as text; if there is a chat, it is used only for display and by rewards
+ * @param chat the conversation that the policy continues instead; {@link Chat#NONE} for a text prompt
+ * @param answer ground truth, empty if there is none
+ * @param extra other columns for the rewards, sorted by name
  */
 public record Problem(String id, String prompt, Chat chat, String answer, Map<String, String> extra)
         implements Serializable {
-    /** Copies {@code extra} in the order of its names, so that a problem never changes and always reads the same. */
+    /** Copies and sorts {@code extra}, so that it is immutable and iterates deterministically. */
     public Problem {
         extra = Collections.unmodifiableMap(new TreeMap<>(extra));
     }
@@ -28,10 +28,10 @@ public record Problem(String id, String prompt, Chat chat, String answer, Map<St
     }
 
     /**
-     * The reference answer, for a reward that compares completions with it.
+     * Returns the ground truth for a reward that requires it.
      *
-     * @param reward its name, for the message
-     * @throws RunException if there is none: no completion would be right then, or only an empty one
+     * @param reward the reward's name, for the error message
+     * @throws RunException if it is blank, since at most an empty completion would match
      */
     public String answerFor(String reward) {
         if (answer.isBlank()) {

@@ -7,27 +7,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The exact quantile of numbers that lie in many places, none of which sees all of them. Numbers of one place are
- * counted by the upper half of their bits; the sums of all counts tell which halves matter, and those numbers are
- * counted by all bits. Numbers are float32 and not negative, so that their bits are ordered as they are.
+ * Computes an exact quantile of partitioned values in two histogram passes. The first pass buckets values by their
+ * upper 16 bits. The second counts exact values within the buckets that contain the quantile. Values are non-negative
+ * float32, so their bit patterns sort in numeric order.
  *
- * @param share how much of all numbers lies below, in [0, 1]; linear between neighbours
+ * @param share quantile level in [0, 1]; the result is interpolated linearly between adjacent values
  */
 public record Quantile(double share) {
     private static final int HALF = Float.SIZE / 2;
 
-    /** Counts of values; a sum of counts is the count of all. */
+    /** One histogram pass over all partitions. */
     @FunctionalInterface
     public interface Counting {
-        /** Numbers of values by key, for the keys that {@link #count} gives. */
+        /** Returns the sum of the histograms that {@link #count} builds in each partition. */
         SortedMap<Integer, Long> counts(Set<Integer> halves);
     }
 
     /**
-     * The quantile.
+     * Returns the quantile, or NaN if there are no values.
      *
-     * @param counting sums of what {@link #count} says in each place; asked twice
-     * @return NaN if there is no number
+     * @param counting sums the partitions' {@link #count} histograms; called once per pass
      */
     public double of(Counting counting) {
         SortedMap<Integer, Long> coarse = counting.counts(Set.of());
@@ -49,9 +48,9 @@ public record Quantile(double share) {
     }
 
     /**
-     * Adds a number to the counts of one place.
+     * Adds a value to one partition's histogram.
      *
-     * @param halves which numbers to count by all of their bits; empty for all numbers by the upper half
+     * @param halves the buckets (upper 16 bits) in which to count exact values; empty to count all values by bucket
      */
     public static void count(float number, Set<Integer> halves, Map<Integer, Long> counts) {
         int bits = Float.floatToIntBits(Math.max(number, 0) + 0f);
@@ -63,7 +62,7 @@ public record Quantile(double share) {
         }
     }
 
-    /** Counts of two places together. */
+    /** Returns the sum of two histograms. */
     public static SortedMap<Integer, Long> sum(Map<Integer, Long> one, Map<Integer, Long> other) {
         SortedMap<Integer, Long> sum = new TreeMap<>(one);
         other.forEach((key, count) -> sum.merge(key, count, Long::sum));

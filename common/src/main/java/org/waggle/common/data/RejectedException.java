@@ -1,27 +1,23 @@
 package org.waggle.common.data;
 
-/** Something that another node shared is refused: expected, counted, and never the end of a run. */
+/** Thrown when data shared by another node is rejected. Rejections are expected and counted, and never fail a run. */
 public final class RejectedException extends Exception {
     private final Rejection reason;
 
-    /**
-     * A refusal.
-     *
-     * @param detail what was found, for a person
-     */
+    /** Creates a rejection with a human-readable detail. */
     public RejectedException(Rejection reason, String detail) {
         super(reason.label() + ": " + detail);
         this.reason = reason;
     }
 
-    /** Refuses unless a condition holds. */
+    /** Throws a rejection unless the condition holds. */
     public static void unless(boolean condition, Rejection reason, String detail) throws RejectedException {
         if (!condition) {
             throw new RejectedException(reason, detail);
         }
     }
 
-    /** Why. */
+    /** Returns the reason for the rejection. */
     public Rejection reason() {
         return reason;
     }

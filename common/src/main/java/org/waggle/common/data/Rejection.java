@@ -2,31 +2,31 @@ package org.waggle.common.data;
 
 import java.util.Locale;
 
-/** Why something that another node shared is refused; counted as {@code exchange/rejected/NAME}. */
+/** The reason for rejecting data shared by another node; counted as {@code exchange/rejected/NAME}. */
 public enum Rejection {
-    /** Longer than the receiver reads. */
+    /** The file exceeds the receiver's size limit. */
     TOO_LARGE,
-    /** The store doesn't give it to the receiver: not permitted, or lost. */
+    /** The file cannot be read: access is denied, or it is lost. */
     UNREADABLE,
-    /** Not a batch file, damaged, or its header isn't what it has to be. */
+    /** The file is not a batch file, is corrupt, or has an invalid header. */
     ENVELOPE,
-    /** A batch file of a version that the receiver doesn't read. */
+    /** The file's format version is unsupported. */
     VERSION,
-    /** Nobody whom the receiver trusts. */
+    /** The sender is not trusted. */
     UNTRUSTED,
-    /** Not signed by whom it says. */
+    /** The signature does not match the claimed sender. */
     SIGNATURE,
-    /** Not where its name belongs, or not what its name says. */
+    /** The file's name does not match its header, or it belongs to another swarm. */
     MISPLACED,
-    /** From the future, or too old for its place. */
+    /** The publication time is in the future or too old. */
     CLOCK,
-    /** The columns aren't those that the receiver knows, or contradict each other. */
+    /** The columns do not match the expected schema, or are inconsistent. */
     SCHEMA,
-    /** A compressed body: what it would become isn't known before. */
+    /** The body is compressed, so its expanded size is not known in advance. */
     COMPRESSED,
     /** Too many groups or completions, or none. */
     COUNTS,
-    /** A text longer than the receiver reads. */
+    /** A text exceeds the receiver's length limit. */
     LENGTH,
     /** Not UTF-8. */
     UTF_8,
@@ -34,15 +34,15 @@ public enum Rejection {
     CONTROL,
     /** A number that isn't finite, or a log-probability above 0. */
     NUMBERS,
-    /** The sender's log-probability is wanted and not there. */
+    /** The sender's log-probability is required but missing. */
     LOGP_MISSING,
-    /** Seen before. */
+    /** A duplicate of data already received. */
     REPLAY,
-    /** A task that the receiver hasn't. */
+    /** The receiver does not have the task. */
     TASK,
-    /** A question that none of the receiver's tasks asks, or with another answer. */
+    /** The problem belongs to none of the receiver's tasks, or its ground truth differs. */
     WRONG,
-    /** A question that the receiver keeps for its evaluation. */
+    /** The problem is in the receiver's held-out set. */
     HELD_OUT,
     /** A question that the receiver can't verify. */
     UNVERIFIABLE,
@@ -50,11 +50,11 @@ public enum Rejection {
     EMPTY,
     /** A prompt that the receiver's model, or its chat template, can't take. */
     PROMPT,
-    /** More tokens than the receiver's model takes, or than its own completions may have. */
+    /** A sequence exceeds the receiver's context length or maximum completion length. */
     TOO_LONG,
     /** The receiver's own rewards fail on it. */
     UNJUDGED,
-    /** Text that the receiver's tokenizer doesn't give back as it was. */
+    /** The text does not round-trip through the receiver's tokenizer. */
     NOT_ENCODABLE;
 
     /** Its name in metrics and messages, in kebab-case. */

@@ -5,19 +5,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the driver knows of one completion: numbers, no tokens.
+ * The statistics of one completion that are sent to the driver, without its tokens.
  *
  * @param sample index within its group
  * @param reward composed reward
  * @param channels score of each reward channel; NaN where it does not apply
- * @param tokens number of sampled tokens
- * @param trainedTokens number of its tokens that count in the loss, at most {@code tokens}
- * @param meanEntropy mean entropy of its tokens in nats
- * @param logp sum of the untruncated log-probabilities of its tokens
+ * @param tokens number of tokens, including an episode's observations
+ * @param trainedTokens number of tokens that count in the loss, at most {@code tokens}
+ * @param meanEntropy mean entropy of the trained tokens in nats
+ * @param logp sum of the trained tokens' untruncated log-probabilities
  * @param stop why it ended
- * @param textHash 64 bits of its text, equal for equal texts
- * @param gradientNorm norm of the gradient of its log-probability by the head's weights; NaN unless the allocator
- *     {@link org.waggle.common.spi.Allocator#usesGradientNorms uses} it
+ * @param textHash 64-bit hash of its text
+ * @param gradientNorm norm of its log-probability's gradient with respect to the LM head's weights; NaN unless the
+ *     allocator {@link org.waggle.common.spi.Allocator#usesGradientNorms uses} it
  */
 public record SampleSummary(
         int sample,
@@ -31,7 +31,7 @@ public record SampleSummary(
         long textHash,
         double gradientNorm)
         implements Serializable {
-    /** A completion whose gradient wasn't asked for. */
+    /** A summary without a gradient norm. */
     public SampleSummary(
             int sample,
             double reward,
@@ -45,7 +45,7 @@ public record SampleSummary(
         this(sample, reward, channels, tokens, trainedTokens, meanEntropy, logp, stop, textHash, Double.NaN);
     }
 
-    /** The summary of the completion at a place of a group, from 0. */
+    /** Summarizes the completion at a list position in the group. */
     static SampleSummary of(ScoredGroup group, int place) {
         Completion completion = group.group().completions().get(place);
         SortedMap<String, Double> channels = new TreeMap<>();

@@ -4,7 +4,7 @@ import java.io.Serializable;
 import java.util.List;
 import org.waggle.common.failure.Check;
 
-/** How tokens are drawn: temperature, then top-k, then top-p, then min-p, in the order of Hugging Face transformers. */
+/** Sampling parameters, applied in the order of Hugging Face transformers: temperature, top-k, top-p, min-p. */
 @Doc("Sampling parameters, applied in this order: temperature, top-k, top-p, min-p.")
 public record SamplingSettings(
         @Default("1") @Doc("Sampling temperature, >= 0; 0 is greedy decoding.")
@@ -32,12 +32,12 @@ public record SamplingSettings(
         @Default("[]") @Doc("Stop strings. The completion is cut before the first match; [] for none.")
         List<String> stop)
         implements Serializable {
-    /** Settings without a smallest length or texts that end a completion. */
+    /** Settings without a minimum length or stop strings. */
     public SamplingSettings(double temperature, int topK, double topP, double minP, int maxTokens) {
         this(temperature, topK, topP, minP, 0, maxTokens, List.of());
     }
 
-    /** What logits are divided by where tokens are scored, above 0: the temperature, and 1 for greedy ones. */
+    /** Returns the temperature for computing log-probabilities: the sampling temperature, or 1 for greedy decoding. */
     public double scoringTemperature() {
         return temperature == 0 ? 1 : temperature;
     }

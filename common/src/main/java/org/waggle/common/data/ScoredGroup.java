@@ -12,15 +12,14 @@ import java.util.stream.IntStream;
  * A group with its rewards.
  *
  * @param group the completions
- * @param channels what each named reward said, in the order of their names
- * @param rewards the channels composed into one number for each completion, [completions]; NaN for one that a channel
- *     failed on and that is dropped
+ * @param channels each reward channel's scores, sorted by name
+ * @param rewards composed rewards, [completions]; NaN for a completion that is dropped, as when a channel fails on it
  */
 public record ScoredGroup(Group group, SortedMap<String, Scores> channels, double[] rewards) {
-    /** Where {@link Completion#extra} of a dropped completion says why. */
+    /** Key in {@link Completion#extra} of the reason why a completion was dropped. */
     public static final String FAILURE = "reward_failure";
 
-    /** Before a channel's name: where {@link Completion#extra} has what the channel says in words. */
+    /** Prefix of the key in {@link Completion#extra} for a channel's text output; the channel's name follows. */
     public static final String WORDS = "judge/";
 
     /** Copies and sorts the channels. */
@@ -28,14 +27,16 @@ public record ScoredGroup(Group group, SortedMap<String, Scores> channels, doubl
         this(group, new TreeMap<>(channels), rewards);
     }
 
-    /** A group that was judged and has no composed reward: NaN, so that nobody takes it for one. */
+    /**
+     * Returns a group with channel scores only. Its composed rewards are NaN, so they cannot be mistaken for real ones.
+     */
     public static ScoredGroup uncomposed(Group group, Map<String, Scores> channels) {
         double[] rewards = new double[group.size()];
         Arrays.fill(rewards, Double.NaN);
         return new ScoredGroup(group, channels, rewards);
     }
 
-    /** What the driver needs to know of the group to select, to count and to report. */
+    /** Returns the summary that the driver uses for selection and metrics. */
     public GroupSummary summary() {
         return new GroupSummary(
                 group.id(),
@@ -47,14 +48,14 @@ public record ScoredGroup(Group group, SortedMap<String, Scores> channels, doubl
                 LoggedMetrics.of(group));
     }
 
-    /** Places, from 0, of the completions that have a reward: all unless some were dropped. */
+    /** Returns the list positions of the completions that were not dropped. */
     public int[] places() {
         return IntStream.range(0, group.size())
                 .filter(place -> !Double.isNaN(rewards[place]))
                 .toArray();
     }
 
-    /** The completions at places, with their scores and rewards. */
+    /** Returns the completions at the given list positions, with their scores and rewards. */
     public ScoredGroup at(int... places) {
         SortedMap<String, Scores> kept = new TreeMap<>();
         channels.forEach((name, scores) -> kept.put(name, scores.at(places)));
@@ -65,7 +66,7 @@ public record ScoredGroup(Group group, SortedMap<String, Scores> channels, doubl
                 IntStream.of(places).mapToDouble(place -> rewards[place]).toArray());
     }
 
-    /** This group with the completions that a later rollout round drew for it. */
+    /** Returns this group with the completions of a later rollout round appended. */
     public ScoredGroup followedBy(ScoredGroup later) {
         Map<String, Scores> joined = new TreeMap<>(channels);
         later.channels.forEach((name, scores) -> joined.merge(name, scores, Scores::followedBy));

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What one reward channel says of a group.
+ * One reward channel's scores for a group.
  *
- * @param values one score for each completion, [completions]; finite, but NaN where a remark says why there is none
- * @param steps scores of the steps of each completion, [completions][steps]; empty inner arrays where a reward gives
- *     none
- * @param remarks what the reward says beside each score, [completions]; it stays where completions are judged
+ * @param values scores, [completions]; finite, or NaN if the remark explains why there is none
+ * @param steps process rewards, [completions][steps]; the inner arrays are empty if there are none
+ * @param remarks the reward's annotation of each score, [completions]; not kept beyond the scoring stage
  */
 public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
     /** Copies the remarks, and checks that there is one for each score. */
@@ -24,7 +23,7 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
         }
     }
 
-    /** Scores that nothing is said beside. */
+    /** Scores without remarks. */
     public Scores(double[] values, double[][] steps) {
         this(values, steps, Collections.nCopies(values.length, Remark.NONE));
     }
@@ -46,7 +45,7 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
         return remarks.get(index).applies();
     }
 
-    /** The scores of the completions at places, from 0, in that order. */
+    /** Returns the scores at the given indices, in that order. */
     public Scores at(int... places) {
         return new Scores(
                 IntStream.of(places).mapToDouble(place -> values[place]).toArray(),
@@ -54,7 +53,7 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
                 IntStream.of(places).mapToObj(remarks::get).toList());
     }
 
-    /** These scores with those of further completions behind them. */
+    /** Returns these scores with those of further completions appended. */
     public Scores followedBy(Scores later) {
         double[] all = Arrays.copyOf(values, values.length + later.values.length);
         System.arraycopy(later.values, 0, all, values.length, later.values.length);

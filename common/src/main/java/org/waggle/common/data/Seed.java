@@ -18,12 +18,12 @@ public record Seed(long value) implements Serializable {
     private static final long NAME = 0xD1B54A32D192ED03L;
     private static final double TO_UNIT = 0x1.0p-53;
 
-    /** The seed at a numbered place below this one. */
+    /** Derives the child seed for an index. */
     public Seed at(long index) {
         return new Seed(mix(mix(value + GOLDEN) ^ mix(index * GOLDEN + 1)));
     }
 
-    /** The seed at a named place below this one; no name leads to the place of a number, or of numbers. */
+    /** Derives the child seed for a name. Names are hashed separately from indices and sequences of indices. */
     public Seed at(String name) {
         Seed seed = new Seed(value ^ NAME).at(name.length());
         for (byte letter : name.getBytes(StandardCharsets.UTF_8)) {
@@ -55,9 +55,9 @@ public record Seed(long value) implements Serializable {
     }
 
     /**
-     * A place, drawn with a probability in proportion to its weight.
+     * Samples an index with probability proportional to its weight.
      *
-     * @param weights not negative, with a finite sum above 0
+     * @param weights non-negative, with a finite sum above 0
      */
     public int among(double[] weights) {
         double left = uniform() * Arrays.stream(weights).sum();
@@ -69,7 +69,7 @@ public record Seed(long value) implements Serializable {
         return drawn;
     }
 
-    /** A draw from the standard normal distribution (Box and Muller, 1958), of names that nobody else uses. */
+    /** Returns a standard normal sample (Box and Muller, 1958), using a dedicated child seed. */
     public double normal() {
         Seed own = at("normal");
         double radius = Math.sqrt(-2 * Math.log(1 - own.at(0).uniform()));

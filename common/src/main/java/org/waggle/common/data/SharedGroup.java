@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * A group as it is shared: text, and what the receiver needs to judge it by itself. No token ids, no rewards. After
- * SAPO (arXiv:2509.08721): the question, its truth, the completions and the metadata that verify them.
+ * A group as it is shared between nodes: text that the receiver scores itself, without token ids or rewards. As in SAPO
+ * (arXiv:2509.08721), it holds the question, ground truth, completions and verification metadata.
  *
- * @param sender who drew it: a node's name
+ * @param sender name of the node that sampled it
  * @param round step of the sender's run, from 1
- * @param ordinal place of the problem among the sender's of that round, from 0
- * @param policyVersion number of updates that the sender's policy had seen
- * @param problem the problem, with its reference answer and whatever its rewards want
- * @param completions in order of their sample index
+ * @param ordinal index of the problem in the sender's round, from 0
+ * @param policyVersion number of updates applied to the sender's policy
+ * @param problem the problem, with its ground truth and the columns that rewards need
+ * @param completions ordered by sample index
  */
 public record SharedGroup(
         String sender,
@@ -29,24 +29,24 @@ public record SharedGroup(
     /**
      * A completion as it is shared.
      *
-     * @param text the completion decoded, without special tokens
-     * @param stop why it ended: the receiver ends it with its own end of sequence where the sender drew one
-     * @param logp summed log-probability under the sender's policy, in nats, where it is published
+     * @param text decoded text, without special tokens
+     * @param stop why it ended; if the sender sampled EOS, the receiver appends its own EOS token
+     * @param logp summed log-probability under the sender's policy, in nats, if published
      */
     public record SharedCompletion(String text, StopReason stop, OptionalDouble logp) {}
 
-    /** The same group as another name for its sender has it. */
+    /** Returns a copy with another sender name. */
     public SharedGroup from(String name) {
         return new SharedGroup(name, round, ordinal, policyVersion, problem, completions);
     }
 
-    /** The same group about a problem in the receiver's own words. */
+    /** Returns a copy with the receiver's own version of the problem. */
     public SharedGroup about(Problem own) {
         return new SharedGroup(sender, round, ordinal, policyVersion, own, completions);
     }
 
     /**
-     * What a node shares of a group that it drew.
+     * Converts a node's own group to its shared form.
      *
      * @param withLogp whether summed log-probabilities are published
      */

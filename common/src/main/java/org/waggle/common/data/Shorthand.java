@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The key whose value stands for the whole component: {@code task: sums.jsonl} is a dataset with this path, and a map
- * without {@code type} is such a component too.
+ * Marks the key whose value alone can specify its component: {@code task: sums.jsonl} is a dataset with that path. A
+ * map without {@code type} also selects such a component.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Shorthand {
-    /** Regular expression of the values that can stand for it. */
+    /** Regular expression that a shorthand value must match. */
     String value() default "(?s).*";
 }

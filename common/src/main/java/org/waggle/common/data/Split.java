@@ -4,6 +4,6 @@ package org.waggle.common.data;
 public enum Split {
     /** Problems that a policy is trained on. */
     TRAIN,
-    /** Problems that it is measured on and never trained on. */
+    /** Problems used only for evaluation. */
     HELD_OUT
 }

@@ -2,9 +2,9 @@ package org.waggle.common.data;
 
 /** Why a completion ended. */
 public enum StopReason {
-    /** The policy drew its end-of-sequence token. */
+    /** The policy sampled its end-of-sequence token. */
     END_OF_SEQUENCE,
-    /** Its text came to one of the sampling settings' stop strings. */
+    /** The text reached a stop string. */
     STOP_STRING,
     /** It reached the largest allowed number of tokens and was cut off. */
     LENGTH

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What the policy said of each token that it drew; all arrays are [tokens].
+ * The policy's per-token outputs for a completion. Arrays are [tokens] unless noted.
  *
- * @param logpSampled log-probability under the distribution that the token was drawn from, after every filter
- * @param logpPolicy log-probability under softmax(logits / temperature), untruncated; what objectives use
+ * @param logpSampled log-probability under the sampling distribution, after all filters
+ * @param logpPolicy log-probability under softmax(logits / temperature), untruncated; used by objectives
  * @param entropy entropy in nats of softmax(logits / temperature), untruncated
- * @param trained true where the token counts in a loss; false for forced or foreign tokens
- * @param values what the policy's critic said before each token, and behind the last, [tokens + 1]; [0] without one
+ * @param trained loss mask; false for forced or externally supplied tokens
+ * @param values the critic's estimates before each token and after the last, [tokens + 1]; empty without a critic
  */
 public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entropy, boolean[] trained, float[] values) {
     /** Checks that the arrays have one length. */
@@ -31,7 +31,7 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         this(logpSampled, logpPolicy, entropy, trained, new float[0]);
     }
 
-    /** A trace of sampled tokens, all of which count. */
+    /** Returns a trace in which all tokens count in the loss. */
     public static TokenTrace sampled(float[] logpSampled, float[] logpPolicy, float[] entropy) {
         boolean[] trained = new boolean[logpPolicy.length];
         Arrays.fill(trained, true);
@@ -64,11 +64,7 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
                 .toArray();
     }
 
-    /**
-     * The same with fewer tokens that count: those of {@code among} that counted before.
-     *
-     * @param among [tokens]
-     */
+    /** Returns a copy whose loss mask is intersected with {@code among}, [tokens]. */
     public TokenTrace counting(boolean[] among) {
         boolean[] fewer = new boolean[trained.length];
         for (int token = 0; token < fewer.length; token++) {
@@ -77,7 +73,7 @@ public record TokenTrace(float[] logpSampled, float[] logpPolicy, float[] entrop
         return new TokenTrace(logpSampled, logpPolicy, entropy, fewer, values);
     }
 
-    /** The same with what a critic said, [tokens + 1]. */
+    /** Returns a copy with the critic's value estimates, [tokens + 1]. */
     public TokenTrace with(float[] said) {
         return new TokenTrace(logpSampled, logpPolicy, entropy, trained, said);
     }

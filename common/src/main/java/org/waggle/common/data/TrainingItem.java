@@ -3,13 +3,13 @@ package org.waggle.common.data;
 import java.util.List;
 
 /**
- * What an objective sees at once: one sequence, or several that are compared (a pair, a ranking).
+ * The unit of input to an objective: one sequence, or several that are compared (a pair, a ranking).
  *
  * @param group group that it comes from
- * @param samples their sample indices, [sequences]
+ * @param samples sample indices, [sequences]
  * @param sequences [sequences]
  * @param weight multiplies the item's loss
- * @param label soft label, 1 where an objective wants none
+ * @param label soft label if the objective uses one, else 1
  * @param margin by how much the first sequence of a pair should outscore the second; 0 if the data has no margin
  */
 public record TrainingItem(
@@ -25,7 +25,7 @@ public record TrainingItem(
         this(group, samples, sequences, weight, label, 0);
     }
 
-    /** Prompt and completion tokens of all sequences: what the item costs. */
+    /** Returns the number of prompt and completion tokens in all sequences, a measure of compute cost. */
     public int totalLength() {
         return sequences.stream().mapToInt(TrainingSequence::totalLength).sum();
     }

@@ -3,15 +3,15 @@ package org.waggle.common.data;
 import java.util.Map;
 
 /**
- * One sequence of a training item: a prompt, its completion, and what the loss needs of each completion token.
+ * One sequence of a training item: a prompt, its completion, and the per-token inputs of the loss.
  *
  * @param promptTokens [prompt tokens], at least one
  * @param tokens completion, [tokens]
  * @param oldLogp log-probability under the policy that sampled it, [tokens]
  * @param advantage advantage of each token, [tokens]
- * @param trained true where the token counts in the loss, [tokens]
- * @param critic what a critic learns of it; {@link ValueTargets#NONE} without one
- * @param attachments what the policy needs besides tokens to score it, by name
+ * @param trained loss mask, [tokens]
+ * @param critic the critic's training targets; {@link ValueTargets#NONE} without a critic
+ * @param attachments non-token inputs that the policy needs to score it, by name
  */
 public record TrainingSequence(
         int[] promptTokens,
@@ -32,12 +32,12 @@ public record TrainingSequence(
         this(promptTokens, tokens, oldLogp, advantage, trained, critic, Map.of());
     }
 
-    /** A sequence that no critic learns of. */
+    /** A sequence without critic targets. */
     public TrainingSequence(int[] promptTokens, int[] tokens, float[] oldLogp, float[] advantage, boolean[] trained) {
         this(promptTokens, tokens, oldLogp, advantage, trained, ValueTargets.NONE);
     }
 
-    /** Prompt and completion together. */
+    /** Returns the number of prompt and completion tokens. */
     public int totalLength() {
         return promptTokens.length + tokens.length;
     }

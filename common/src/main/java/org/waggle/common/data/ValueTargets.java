@@ -1,16 +1,16 @@
 package org.waggle.common.data;
 
 /**
- * What a critic learns of a sequence.
+ * A critic's training targets for one sequence.
  *
- * @param old what it said before each token when that was sampled, [tokens]
- * @param returns what it should have said, [tokens]
+ * @param old value estimate before each token at sampling time, [tokens]
+ * @param returns target returns, [tokens]
  */
 public record ValueTargets(float[] old, float[] returns) {
-    /** Of a sequence that no critic has seen. */
+    /** Empty targets, for training without a critic. */
     public static final ValueTargets NONE = new ValueTargets(new float[0], new float[0]);
 
-    /** Checks that there is one of each for every token. */
+    /** Checks that the arrays have the same length. */
     public ValueTargets {
         if (old.length != returns.length) {
             throw new IllegalArgumentException(

@@ -1,19 +1,19 @@
 package org.waggle.common.data;
 
-/** What a task says of a problem that somebody claims to have from it. */
+/** The result of verifying that a peer's problem belongs to a task. */
 public sealed interface Verdict {
     /**
-     * One of its training problems.
+     * The problem is in the task's training set.
      *
-     * @param own the problem as this task makes it, to be used in place of the stranger's
+     * @param own the local version of the problem, to use instead of the peer's
      */
     record Sound(Problem own) implements Verdict {}
 
     /**
-     * Not to be used.
+     * The problem is rejected.
      *
      * @param reason {@link Rejection#WRONG}, {@link Rejection#HELD_OUT} or {@link Rejection#UNVERIFIABLE}
-     * @param detail what isn't as it should be, for a person
+     * @param detail human-readable explanation
      */
     record Refused(Rejection reason, String detail) implements Verdict {}
 }

@@ -5,14 +5,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Means and maxima in the making, so that parts can be added in order: of a mean, the weighted sum and the sum of the
- * weights.
+ * Accumulates weighted means and maxima, so that partial results can be merged in order.
  *
  * @param sums name of a mean → {weighted sum, weight}
  * @param maxima name of a maximum → the largest value so far
  */
 public record WeightedSums(SortedMap<String, double[]> sums, SortedMap<String, Double> maxima) implements Serializable {
-    /** Nothing yet. */
+    /** Creates an empty accumulator. */
     public WeightedSums() {
         this(new TreeMap<>(), new TreeMap<>());
     }

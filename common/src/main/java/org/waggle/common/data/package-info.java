@@ -1,6 +1,6 @@
 /**
- * The nouns of a run: problems, completions, groups, what is trained on, named randomness, and what a setting means.
- * Depends on the JDK only.
+ * Core value types: problems, completions, groups, training items, seeds and annotations for recipe keys. Has no
+ * third-party dependencies at run time.
  */
 @NullMarked
 package org.waggle.common.data;

@@ -1,6 +1,6 @@
 package org.waggle.common.failure;
 
-/** Checks of values that a person wrote, with a message that says what, why and what would do. */
+/** Validates user-supplied values, with messages that give the key, the value and the rule. */
 public final class Check {
     private Check() {}
 

@@ -1,20 +1,20 @@
 package org.waggle.common.failure;
 
-/** Who has to act on a failure, and the exit code that says so. */
+/** The category of a failure, which determines the exit code. */
 public enum FailureKind {
-    /** The user: a command, a recipe, data or a component of theirs is wrong. */
+    /** The user's command, recipe, data or component is invalid. */
     INPUT(2),
-    /** The user: the numbers of the training went wrong (NaN, infinity). */
+    /** Training produced NaN or infinity. */
     NUMERIC(3),
     /** The cluster or machine lacks something: memory, disk, a native library. */
     RESOURCE(4),
     /** Another driver holds the run folder. */
     FENCED(5),
-    /** Executors were lost with state that nobody else holds; the run goes on from its checkpoint. */
+    /** Executors were lost with all replicas of some state; the run can resume from its checkpoint. */
     LOST(6),
     /** A defect in Waggle. */
     INTERNAL(70),
-    /** Nobody: SIGTERM ended the run; it goes on from its checkpoint. */
+    /** SIGTERM stopped the run; it can resume from its checkpoint. */
     STOPPED(143);
 
     private final int exitCode;

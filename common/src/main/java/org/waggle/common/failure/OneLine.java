@@ -2,7 +2,7 @@ package org.waggle.common.failure;
 
 import java.util.regex.Pattern;
 
-/** What others say within a message of ours, which is one line. */
+/** Flattens external text for use in a one-line message. */
 public final class OneLine {
     private static final Pattern BREAKS = Pattern.compile("\\s*\\R\\s*");
 
@@ -13,7 +13,7 @@ public final class OneLine {
         return BREAKS.matcher(String.valueOf(text)).replaceAll(" ");
     }
 
-    /** The message of what a failure began with. */
+    /** Returns the root cause's message as one line. */
     public static String ofRoot(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

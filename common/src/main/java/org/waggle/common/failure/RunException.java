@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 
 /**
- * The one exception of Waggle: a message for a person that says what, where and what to do, and who has to act. The
- * message is stored without {@link Secrets}.
+ * Waggle's general exception: a failure kind, and a user-facing message that explains what failed, where, and how to
+ * fix it. {@link Secrets} are redacted from the message.
  */
 public final class RunException extends RuntimeException {
     private final FailureKind kind;
@@ -22,7 +22,7 @@ public final class RunException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** Bad input of the user; texts among the arguments become one line. */
+    /** Creates an error for invalid user input. Non-numeric arguments are flattened to one line. */
     public static RunException input(String format, Object... arguments) {
         Object[] shown = Arrays.stream(arguments)
                 .map(argument -> argument instanceof Number ? argument : OneLine.of(argument))
@@ -30,7 +30,7 @@ public final class RunException extends RuntimeException {
         return new RunException(FailureKind.INPUT, format.formatted(shown));
     }
 
-    /** Who has to act. */
+    /** Returns the category of the failure. */
     public FailureKind kind() {
         return kind;
     }

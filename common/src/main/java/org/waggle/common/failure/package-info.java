@@ -1,4 +1,4 @@
-/** What can go wrong, and who has to act. */
+/** Exceptions, exit codes and secret redaction. */
 @NullMarked
 package org.waggle.common.failure;
 

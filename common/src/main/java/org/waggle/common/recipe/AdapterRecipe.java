@@ -9,13 +9,13 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** What of a model is trained: all of its weights, or something small that is added to them. */
+/** Selects full fine-tuning or an adapter. */
 public sealed interface AdapterRecipe extends Component {
-    /** All weights. */
+    /** Full fine-tuning. */
     @Doc("Full fine-tuning: all weights are trained.")
     record None() implements AdapterRecipe {}
 
-    /** The one that lies in the model's folder, as an earlier phase or run has left it. */
+    /** Continues training the adapter that an earlier phase or run saved in the model's folder. */
     @Doc("Continues training the adapter stored in the model's folder.")
     record Kept() implements AdapterRecipe {}
 
@@ -62,7 +62,7 @@ public sealed interface AdapterRecipe extends Component {
             targets = List.copyOf(new TreeSet<>(targets));
         }
 
-        /** What the product B A is multiplied by. */
+        /** Returns alpha / rank, the scale of the product B A. */
         public double scale() {
             return alpha / rank;
         }

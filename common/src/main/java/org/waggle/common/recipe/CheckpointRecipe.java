@@ -7,7 +7,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** When to save, and what to keep. The end of a phase and of the run is always saved. */
+/** Checkpoint frequency and retention. The last step of each phase is always saved. */
 @Doc("Checkpoint frequency and retention.")
 public record CheckpointRecipe(
         @Default("50")
@@ -40,7 +40,7 @@ public record CheckpointRecipe(
                 + " checkpoint.")
         int keepRollouts)
         implements Serializable {
-    /** The checkpoint that stands for a run. */
+    /** The checkpoint that is used as a run's result. */
     public enum Result {
         /** The latest one. */
         LAST,
@@ -48,7 +48,7 @@ public record CheckpointRecipe(
         BEST
     }
 
-    /** Saves every so many steps, and keeps the best value of a metric. */
+    /** Saves at a fixed step interval, and also keeps the best checkpoint by a metric. */
     public CheckpointRecipe(int every, int keepLast, String best, int keepRollouts) {
         this(Interval.of(every), keepLast, best, Criterion.Better.AUTO, Result.LAST, keepRollouts);
     }
@@ -60,12 +60,12 @@ public record CheckpointRecipe(
         Check.that(keepRollouts >= 0, "keep-rollouts", keepRollouts, "must be >= 0");
     }
 
-    /** Returns what makes a checkpoint the best. */
+    /** Returns the criterion that selects the best checkpoint. */
     public Criterion criterion() {
         return new Criterion(best, better);
     }
 
-    /** The same without one that is kept for what it measured. */
+    /** Returns a copy that keeps no best checkpoint. */
     CheckpointRecipe withoutBest() {
         return new CheckpointRecipe(every, keepLast, "", better, Result.LAST, keepRollouts);
     }

@@ -13,19 +13,19 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Task;
 
 /**
- * Decides keys that depend on the rest of the recipe, the cluster, the model or the data.
+ * Resolves {@code auto} keys from the rest of the recipe, the cluster, the model or the data.
  *
- * @param recipe the tree so far
- * @param schema names the components
- * @param records reads what is complete
- * @param around what isn't in the recipe
+ * @param recipe the partly resolved YAML tree
+ * @param schema the known components
+ * @param records parses resolved subtrees
+ * @param around information about the cluster, models and data
  */
 record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surroundings around) {
     private static final int CORES_OF_A_LANE = 8;
     private static final long PARAMETERS_OF_A_SHARD = 16_000_000;
     private static final double HELD_OUT_SHARE = 0.05;
 
-    /** What the key becomes; nothing if it has to be said. */
+    /** Returns the key's resolved value, or empty if the user must set it. */
     Optional<YamlNode> of(Undecided key) {
         TrainingChoices training = new TrainingChoices(this, key);
         return switch (key.choice()) {
@@ -71,14 +71,14 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
         return node(key).map(YamlPath::children).orElse(List.of());
     }
 
-    /** The reward channels where a key lies: those of its phase, if that has its own. */
+    /** Returns the reward channels of the key's phase if it has its own, else the recipe's. */
     private List<String> channels(Undecided key) {
         String phase = phase(key);
         List<String> own = phase.isEmpty() ? List.of() : names(phase + ".rewards");
         return own.isEmpty() ? names("rewards") : own;
     }
 
-    /** The file or folder that the key's component has. */
+    /** Returns the {@code path} of the component that contains the key. */
     private static Optional<String> path(Undecided key) {
         return key.record().values().get("path") instanceof YamlNode.Scalar path && !path.missing()
                 ? Optional.of(path.text())
@@ -114,7 +114,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
                 .map(YamlNode::copy);
     }
 
-    /** Of files, of a table or of samples; nothing if none is named. */
+    /** Infers the column mapping of files, a table or a rollout query; empty if no source is set. */
     private Optional<YamlNode> columns(Undecided key) {
         Optional<Map<String, String>> found = path(key).map(path -> aroundData().columns(path, said("format", key)));
         if (found.isEmpty() && key.record().values().containsKey("sql")) {
@@ -151,7 +151,7 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
             return around.columnsOfSamples(sql);
         }
         boolean isNamed = said("name", key).isBlank() != sql.isBlank();
-        // What names no table, or two, is refused when it is read.
+        // Setting both or neither of name and sql is rejected later, when the record is read.
         return isNamed ? aroundData().columnsOfTable(said("name", key), sql) : Map.of();
     }
 
@@ -170,26 +170,26 @@ record Choices(YamlNode recipe, RecipeSchema schema, RecordReader records, Surro
     private long shards() {
         long largest = names("models").stream()
                 .map(name -> "models." + name)
-                // An adapter has about as many values as a hundredth of the model.
+                // An adapter has about 1% of the model's parameters.
                 .mapToLong(model -> isAdapted(model) ? parameters(model) / 100 : parameters(model))
                 .max()
                 .orElse(0);
         return Math.max(1, (largest + PARAMETERS_OF_A_SHARD - 1) / PARAMETERS_OF_A_SHARD);
     }
 
-    /** Weights of a model that is there; 0 for random ones. */
+    /** Returns a model's parameter count, or 0 if it has no path. */
     long parameters(String model) {
         return at(model + ".path")
                 .map(path -> around.checkpoint(path).parameters())
                 .orElse(0L);
     }
 
-    /** The phase that a key lies in, such as {@code phases[0]}. */
+    /** Returns the path of the phase that contains a key, such as {@code phases[0]}. */
     static String phase(Undecided key) {
         return key.path().substring(0, Math.max(0, key.path().indexOf(']') + 1));
     }
 
-    /** The model of a phase; of a copy the one that it is a copy of. */
+    /** Returns the recipe path of a phase's model, resolving a copy to its original. */
     String model(String phase) {
         String own = "models." + at(phase + ".model").orElse("");
         return at(own + ".model").map(original -> "models." + original).orElse(own);

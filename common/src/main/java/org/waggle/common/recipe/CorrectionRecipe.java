@@ -5,23 +5,23 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
 /**
- * What is done about the gap between the sampler's and the trainer's numbers: the same weights give tokens slightly
- * different probabilities in the two, and a stale sampler has older weights, so samples are off-policy. With the ratio
+ * Importance sampling correction for the mismatch between sampler and trainer. Samples are off-policy because the two
+ * compute slightly different probabilities from the same weights, and a stale sampler has older weights. Each token has
+ * the ratio
  *
  * <pre>
  * ρ = exp(trainer's logp - sampler's logp)
  * </pre>
  *
- * <p>of a token, its advantage is multiplied by a weight of ρ: <em>truncated importance sampling</em> takes min(ρ, C),
- * <em>masked importance sampling</em> takes ρ where ρ ≤ C and otherwise 0 (both token by token, Yao et al., "Your
- * Efficient RL Framework Secretly Brings You Off-Policy RL Training", 2025, and as TRL has them). A KL penalty isn't
- * weighted, as in TRL.
+ * <p><em>Truncated importance sampling</em> multiplies the token's advantage by min(ρ, C). <em>Masked importance
+ * sampling</em> multiplies it by ρ if ρ ≤ C, and otherwise by 0. Both follow TRL and Yao et al., "Your Efficient RL
+ * Framework Secretly Brings You Off-Policy RL Training", 2025. As in TRL, the KL penalty is not weighted.
  */
 public sealed interface CorrectionRecipe extends Component {
-    /** What the advantage of a token with this ratio is multiplied by. */
+    /** Returns the multiplier for the advantage of a token with this importance ratio. */
     double weight(double ratio);
 
-    /** Nothing is done. */
+    /** No correction. */
     @Doc("No importance sampling correction.")
     record None() implements CorrectionRecipe {
         @Override

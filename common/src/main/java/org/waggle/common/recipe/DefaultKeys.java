@@ -11,9 +11,8 @@ import java.util.Queue;
 import org.waggle.common.data.Choice;
 
 /**
- * Writes into a tree what a short recipe leaves out, before it is read as strictly as a complete one: what keys are by
- * default, and the components that names, methods and paths stand for. What has no default stays out, for the reader to
- * ask for.
+ * Fills defaults into a recipe's YAML tree before strict parsing, and expands component names, methods and shorthands.
+ * Keys without a default stay absent, for the reader to report.
  */
 final class DefaultKeys {
     private static final String TYPE = "type";
@@ -27,14 +26,14 @@ final class DefaultKeys {
     }
 
     /**
-     * A key that its record alone can't tell.
+     * An {@code auto} key that is still to be resolved.
      *
-     * @param type what it must be
-     * @param record where it belongs
+     * @param type type of its value
+     * @param record the map that receives the value
      */
     record Undecided(Choice choice, Type type, YamlNode.Mapping record, String key, String path) {}
 
-    /** The keys that are left to be decided, in the order of their choices; each may leave further ones. */
+    /** Returns the unresolved keys in the order of their choices. Resolving one may add more. */
     Queue<Undecided> undecided() {
         return undecided;
     }
@@ -114,7 +113,7 @@ final class DefaultKeys {
                         || TrainingChoices.argument(choice, word).isPresent());
     }
 
-    /** A component's keys; what stands for one is written out first. */
+    /** Expands a component's shorthand, method or alias, and fills in its defaults. */
     private YamlNode component(Class<?> axis, YamlNode node, String path) {
         Optional<YamlNode.Mapping> meant =
                 node instanceof YamlNode.Mapping mapping ? Optional.of(typed(axis, mapping)) : alone(axis, node);
@@ -135,7 +134,7 @@ final class DefaultKeys {
         return component(axis, new YamlParser(mapping.place(), line -> mapping.place()).parse(alias.expanded()), path);
     }
 
-    /** A map with its type: that of the value beside it, or the axis's usual one. */
+    /** Adds a missing {@code type} to a map, from its shorthand value or else the extension point's default. */
     private YamlNode.Mapping typed(Class<?> axis, YamlNode.Mapping mapping) {
         YamlNode alone = mapping.values().remove(ShortForms.ALONE);
         if (alone != null) {
@@ -150,7 +149,7 @@ final class DefaultKeys {
         return mapping;
     }
 
-    /** What a value alone stands for: a component by its name, else one by the value of a key. */
+    /** Expands a scalar into a component, reading it as a component name or else as a shorthand value. */
     private Optional<YamlNode.Mapping> alone(Class<?> axis, YamlNode node) {
         if (!(node instanceof YamlNode.Scalar value) || value.missing()) {
             return Optional.empty();
@@ -165,7 +164,7 @@ final class DefaultKeys {
                 });
     }
 
-    /** A phase by the name of a method has its keys, as far as nothing else is said. */
+    /** If a phase's type names a method, fills in the method's keys as defaults. */
     private YamlNode.Mapping withMethod(Class<?> axis, YamlNode.Mapping mapping) {
         Optional<TrainingMethod> method = axis == PhaseRecipe.class
                 ? type(mapping)
@@ -184,8 +183,8 @@ final class DefaultKeys {
     }
 
     /**
-     * What is said, and the rest of what it changes: a map without a type changes keys of a component, one with a type,
-     * or a name alone, is another component.
+     * Merges the user's value {@code said} over the default {@code rest}. A map without a type overrides individual
+     * keys; a map with a type, or a bare name, replaces the component.
      */
     private YamlNode over(Type type, YamlNode said, YamlNode rest) {
         if (!(type instanceof Class<?> wanted)

@@ -9,8 +9,8 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.Check;
 
 /**
- * How the work of a step is cut up. All of it is part of the run's identity: results depend on these numbers and never
- * on how many executors or cores there happen to be.
+ * Parallelism, precision and memory settings. Results depend on the partitioning set here, never on the number of
+ * executors or cores.
  */
 @Doc("Parallelism, precision and memory settings. Results depend on these, not on the number of executors or"
         + " cores.")

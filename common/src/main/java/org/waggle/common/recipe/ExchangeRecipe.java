@@ -4,7 +4,7 @@ import java.util.List;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.Component;
 
-/** What the nodes of a run train on besides the groups that they draw themselves. */
+/** Configures rollout sharing, which lets nodes train on groups that other nodes sampled. */
 public interface ExchangeRecipe extends Component {
     /** Contradictions with the rest of the recipe, one sentence each. */
     default List<String> contradictions(Recipe recipe) {

@@ -1,9 +1,9 @@
 package org.waggle.common.recipe;
 
-/** What becomes of a completion that a reward fails on. */
+/** The action to take when a reward fails on a completion. */
 public enum FailedReward {
     /** The run ends with a message that names reward and completion. */
     STOP,
-    /** It has no reward and is not trained on; the table and the metrics say so. */
+    /** The completion gets no reward and is not trained on; the rollouts table and metrics record this. */
     DROP
 }

@@ -1,11 +1,11 @@
 package org.waggle.common.recipe;
 
 /**
- * A recipe as it was given, before what it leaves out was written in. A run keeps it: the same one goes on with that
- * run, also where a new one would be decided otherwise.
+ * The user's recipe before defaults are applied. A run stores it, so that the same recipe can resume the run even if it
+ * would now resolve differently.
  *
- * @param name names the run
- * @param isNamed whether the recipe says its name itself
+ * @param name name of the run
+ * @param isNamed whether the recipe sets the name explicitly
  * @param text YAML without comments, overrides included
  */
 public record GivenRecipe(String name, boolean isNamed, String text) {}

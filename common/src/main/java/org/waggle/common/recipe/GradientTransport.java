@@ -1,8 +1,8 @@
 package org.waggle.common.recipe;
 
-/** The type in which a lane's gradient travels to those who add it. Lanes are always added in float32. */
+/** The data type of shuffled gradients. The lanes' gradients are always summed in float32. */
 public enum GradientTransport {
-    /** As it was computed. */
+    /** Full precision, without rounding. */
     FLOAT32,
     /** Rounded to the nearest bfloat16, ties to even: half the bytes, 8 bits of precision. */
     BFLOAT16

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A key that complete recipes didn't always have. Where it is what it is by default they still lack it, so that those
- * of before can be read, and equal ones are written alike.
+ * Marks a key that older resolved recipes lack. It is optional when reading and omitted at its default when writing, so
+ * that old recipes stay readable and equal recipes serialize identically.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)

@@ -13,18 +13,21 @@ import org.waggle.common.spi.Resource;
 
 /** Where a model comes from. */
 public sealed interface ModelRecipe extends Serializable {
-    /** How the model is given the task's prompts; as they are where a model has no such key. */
+    /** Returns the prompt format; plain text by default. */
     default PromptRecipe prompts() {
         return new PromptRecipe.Plain();
     }
 
-    /** This model once it was trained and lies in a folder: an adapter is there alone, and is trained on. */
+    /**
+     * Returns the recipe that loads this model from a checkpoint folder. With an adapter, the folder holds only the
+     * adapter, whose training continues.
+     */
     default Pretrained asTrained(String folder) {
         boolean isWhole = adapter() instanceof AdapterRecipe.None;
         return new Pretrained(folder, prompts(), isWhole ? adapter() : new AdapterRecipe.Kept());
     }
 
-    /** What of it is trained; all weights where a model has no such key. */
+    /** Returns the adapter settings; full fine-tuning by default. */
     default AdapterRecipe adapter() {
         return new AdapterRecipe.None();
     }
@@ -155,7 +158,7 @@ public sealed interface ModelRecipe extends Serializable {
             @Later @Default("''") @Doc("Text of a Jinja chat template in place of the model's. Saved with the model.")
             String chatTemplate)
             implements ModelRecipe {
-        /** Checks that a path is there. */
+        /** Checks that the path is not blank. */
         public Pretrained {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
         }
@@ -212,16 +215,16 @@ public sealed interface ModelRecipe extends Serializable {
     }
 
     /**
-     * Another model of the recipe, trained apart from it. Everything but its weights is as {@link Recipe#model} says.
+     * A separately trained copy of another model. Its settings are the original's; see {@link Recipe#model}.
      *
-     * @param model name of the other one
+     * @param model name of the original
      */
     @Doc("A copy of another model, taken anew each time training switches to it. Training the copy leaves the"
             + " original unchanged.")
     record Copy(
             @Doc("Name of the model to copy. An earlier phase must use it.")
             String model) implements ModelRecipe {
-        /** What is wrong with a copy of this name, one sentence each. */
+        /** Returns the validation errors of the copy with this name, one sentence each. */
         List<String> contradictions(String name, Recipe recipe) {
             ModelRecipe original = recipe.models().get(model);
             if (original == null || original instanceof Copy) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Records;
 
-/** Names as recipes write them, and which one a misspelt one was meant to be. */
+/** Converts Java names to recipe names, and suggests spelling corrections. */
 final class Names {
     private Names() {}
 
@@ -20,18 +20,18 @@ final class Names {
         return kebab(constant.name());
     }
 
-    /** The axis of a component as messages and documentation call it: {@code AdvantageEstimator} is an advantage. */
+    /** Returns an extension point's display name, such as {@code advantage} for {@code AdvantageEstimator}. */
     static String ofAxis(Class<?> axis) {
         return kebab(axis.getSimpleName().replaceFirst("(Recipe|Estimator)$", ""));
     }
 
-    /** {@code did you mean X? known: X, Y, Z}, the first part only where a name is near. */
+    /** Returns {@code did you mean X? known: X, Y, Z}, without the suggestion if no name is similar. */
     static String choice(String given, Collection<String> known) {
         String list = known.isEmpty() ? "none is available" : "known: " + String.join(", ", known);
         return nearest(given, known).map(name -> "did you mean " + name + "? ").orElse("") + list;
     }
 
-    /** The name that a misspelt one was meant to be, if any is near. */
+    /** Returns the known name closest to a misspelt one, if any is similar enough. */
     static Optional<String> nearest(String given, Collection<String> known) {
         int tolerated = Math.min(3, Math.max(1, given.length() / 2));
         return known.stream()
@@ -41,7 +41,7 @@ final class Names {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Levenshtein distance: insertions, deletions and replacements that make one name of the other. */
+    /** Returns the Levenshtein distance. */
     private static int distance(String from, String to) {
         int[] row = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 1; i <= from.length(); i++) {

@@ -5,9 +5,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** What of a task's data has come since an earlier run of a series. */
+/** Selects the data that is new since an earlier run of a series. */
 public sealed interface NewDataRecipe extends Component {
-    /** Files by the time when they were changed last. */
+    /** Selects files by modification time. */
     @Doc("Reads files modified after the newest file already consumed. A modified file is read again in full.")
     record Modified(
             @Default("5")
@@ -20,7 +20,7 @@ public sealed interface NewDataRecipe extends Component {
         }
     }
 
-    /** Files by the folder of a partition that they lie in. */
+    /** Selects files by partition folder. */
     @Doc("Reads partitions, such as date=2026-01-31, after the last one consumed. Values are compared as strings.")
     record Partition(
             @Doc("Partition column, such as date.") String name,
@@ -35,7 +35,7 @@ public sealed interface NewDataRecipe extends Component {
         }
     }
 
-    /** Rows of a table by the value of a column. */
+    /** Selects table rows by a watermark column. */
     @Doc("Reads table rows whose watermark column exceeds the last value consumed. Rows where it is null are"
             + " never read.")
     record Column(

@@ -5,11 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * What the nodes of a recipe contradict.
- *
- * @param recipe the recipe
- */
+/** Validates a recipe's nodes against the rest of the recipe. */
 record NodeContradictions(Recipe recipe) {
     /** All contradictions, one sentence each. */
     List<String> found() {

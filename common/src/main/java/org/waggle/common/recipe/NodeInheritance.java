@@ -7,16 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Fills in what the nodes of a recipe don't say, before it is read as strictly as the rest. A recipe may leave out
- * {@code nodes} and {@code exchange} themselves: it then has one node, which shares nothing.
- *
- * @param recipe the recipe
+ * Fills in the keys that nodes inherit from the recipe, before strict parsing. A recipe that omits {@code nodes} and
+ * {@code exchange} has one node, which shares nothing.
  */
 record NodeInheritance(YamlNode.Mapping recipe) {
     private static final String NODES = "nodes";
     private static final String OPTIMIZERS = "optimizers";
 
-    /** Fills in a tree that is a map; another is left for its reader to refuse. */
+    /** Fills in the tree if its root is a map; the reader rejects any other root. */
     static void fill(YamlNode root) {
         if (root instanceof YamlNode.Mapping recipe) {
             new NodeInheritance(recipe).fill();

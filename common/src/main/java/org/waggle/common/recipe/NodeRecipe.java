@@ -10,14 +10,14 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 
 /**
- * One policy of a swarm. What a node doesn't say it has from the recipe: {@link NodeInheritance}.
+ * One policy of a swarm. Omitted keys are inherited from the recipe; see {@link NodeInheritance}.
  *
  * @param model name of its model
- * @param seed its problems follow from it
- * @param task where its training problems come from
+ * @param seed seed of its training data
+ * @param task source of its training problems
  * @param rewards its reward channels
- * @param optimizers how its updates are made, by phase
- * @param frozenIn phases in which it never changes, and only samples
+ * @param optimizers optimizer settings by phase name
+ * @param frozenIn phases in which it samples but is not trained
  * @param drawsFrom nodes whose groups it may train on; empty for all
  */
 @Doc("One policy in a swarm. All keys are optional and inherit from the recipe.")
@@ -51,17 +51,17 @@ public record NodeRecipe(
         drawsFrom = List.copyOf(drawsFrom);
     }
 
-    /** Whether a phase changes it. */
+    /** Returns whether this node is trained in a phase. */
     public boolean trains(PhaseRecipe phase) {
         return !frozenIn.contains(phase.name());
     }
 
-    /** How a phase updates it. */
+    /** Returns this node's optimizer settings for a phase. */
     public OptimizerRecipe optimizer(PhaseRecipe phase) {
         return optimizers.getOrDefault(phase.name(), phase.optimizer());
     }
 
-    /** The same node as far as it says something of some phases. */
+    /** Returns a copy that keeps per-phase settings only for the given phases. */
     NodeRecipe only(Set<String> phases) {
         Map<String, OptimizerRecipe> fewer = new TreeMap<>(optimizers);
         fewer.keySet().retainAll(phases);

@@ -1,9 +1,9 @@
 package org.waggle.common.recipe;
 
 /**
- * What is wrong with a recipe, or another file, that only its use shows.
+ * An error in a recipe or other file that is found only when it is used.
  *
- * @param path the key that has to change, such as {@code models.policy.alphabet}; part of it may not be there
- * @param what what is wrong with it, a message for a person
+ * @param path the key to change, such as {@code models.policy.alphabet}; the file may contain only a prefix of it
+ * @param what user-facing error message
  */
 public record Objection(String path, String what) {}

@@ -40,11 +40,11 @@ public record OptimizerRecipe(
                 + " rounds does after its first phase.")
         Moments moments)
         implements Serializable {
-    /** What a phase begins with. */
+    /** The optimizer moments at the start of a phase. */
     public enum Moments {
         /** Zeros. */
         FRESH,
-        /** What the phase before it left. */
+        /** Carried over from the previous phase. */
         KEPT
     }
 

@@ -24,22 +24,22 @@ public interface PhaseRecipe extends Component {
     /** Name of the model that it trains. */
     String model();
 
-    /** Where its training problems come from; {@link RecipeTask} where a phase says nothing else. */
+    /** Returns the source of its training problems; {@link RecipeTask} by default. */
     default Task task() {
         return new RecipeTask();
     }
 
-    /** Whether its training problems are others than the recipe's. */
+    /** Returns whether it overrides the recipe's task. */
     default boolean hasOwnTask() {
         return !(task() instanceof RecipeTask);
     }
 
-    /** Reward channels by name that it has in place of the recipe's; empty for those. */
+    /** Returns the reward channels that replace the recipe's, by name; empty to use the recipe's. */
     default Map<String, Reward> rewards() {
         return Map.of();
     }
 
-    /** Whether it trains on completions that its task's query gives, instead of drawing them. */
+    /** Returns whether it replays completions from its task's query instead of sampling them. */
     default boolean replays() {
         return false;
     }
@@ -69,12 +69,12 @@ public interface PhaseRecipe extends Component {
         return 0;
     }
 
-    /** Returns what it does with the remainder of a pass. */
+    /** Returns how it handles the incomplete last batch of a pass. */
     default LastBatch lastBatch() {
         return new LastBatch.Auto();
     }
 
-    /** Returns when it ends before its last step. */
+    /** Returns its early stopping rule. */
     default EarlyStopping earlyStopping() {
         return EarlyStopping.NONE;
     }
@@ -82,28 +82,28 @@ public interface PhaseRecipe extends Component {
     /** Optimizer updates of one step. */
     int updatesPerStep();
 
-    /** Training problems that one step takes. */
+    /** Returns the batch size in problems. */
     int problemsPerStep();
 
-    /** What it learns from. */
+    /** Returns the training signals that it needs. */
     Set<TrainingSignal> signals();
 
-    /** How it samples; empty for a phase that only learns from what the task knows. */
+    /** Returns its sampling parameters; empty if it trains only on the task's data. */
     default Optional<SamplingSettings> sampling() {
         return Optional.empty();
     }
 
-    /** Completions that a step samples; 0 for none, and where that is decided step by step. */
+    /** Returns the completions sampled per step; 0 if there are none or the number varies by step. */
     default int completionsPerStep() {
         return 0;
     }
 
-    /** What a reward that fails means; empty for a phase without rewards. */
+    /** Returns how reward failures are handled; empty for a phase without rewards. */
     default Optional<FailedReward> failedReward() {
         return Optional.empty();
     }
 
-    /** Loss that it descends. */
+    /** Returns the loss to minimize. */
     Objective objective();
 
     /** Returns whether one of its components needs a reference policy. */
@@ -111,17 +111,17 @@ public interface PhaseRecipe extends Component {
         return objective().usesReference();
     }
 
-    /** Policy that the objective compares with; {@code none} where a phase has no such key. */
+    /** Returns the reference policy; {@code none} by default. */
     default ReferenceRecipe reference() {
         return new ReferenceRecipe.None();
     }
 
-    /** What is done about the gap to the sampler; {@code none} where a phase has no such key. */
+    /** Returns the importance sampling correction; {@code none} by default. */
     default CorrectionRecipe correction() {
         return new CorrectionRecipe.None();
     }
 
-    /** How updates are made. */
+    /** Returns the optimizer settings. */
     OptimizerRecipe optimizer();
 
     /** How often it evaluates. Unless that is never, its last step is evaluated too. */
@@ -165,9 +165,9 @@ public interface PhaseRecipe extends Component {
     }
 
     /**
-     * Contradictions with a node, one sentence each.
+     * Returns conflicts with a node's settings, one sentence each.
      *
-     * @param key where the recipe has the node, such as {@code nodes.ant}
+     * @param key the node's recipe path, such as {@code nodes.ant}
      */
     default List<String> contradictions(String key, NodeRecipe node) {
         return signals().stream()

@@ -4,9 +4,9 @@ package org.waggle.common.recipe;
 public enum PlacementRecipe {
     /** The best that the cluster offers. */
     AUTO,
-    /** Executors with GPUs roll out and train, others without score; Spark starts and stops both kinds. */
+    /** GPU executors generate and train, and CPU executors score; Spark allocates both dynamically. */
     PROFILES,
-    /** All executors have GPUs; tasks that score take none, so as many run as there are cores. */
+    /** All executors have GPUs. Scoring tasks reserve none, so only cores limit their concurrency. */
     TASK_PROFILES,
     /** Every stage runs on every executor. */
     PLAIN

@@ -9,13 +9,13 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.Check;
 
-/** How a model is given the prompts of a task that are plain text; problems that are chats are always given as such. */
+/** The format in which a model receives text prompts. Conversations are always passed as chats. */
 public sealed interface PromptRecipe extends Serializable {
-    /** As they are. */
+    /** Passes the prompt as plain text. */
     @Doc("Passes prompts as plain text, after the BOS token if the tokenizer has one.")
     record Plain() implements PromptRecipe {}
 
-    /** As a user message. */
+    /** Passes the prompt as a user message in the chat template. */
     @Doc("Applies the model's chat template. A text prompt becomes a user message.")
     record Chat(
             @Shorthand @Default("\"\"") @Doc("System message for conversations without one; empty for none.")

@@ -27,25 +27,25 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.spi.Tracker;
 
 /**
- * A whole post-training run in one file.
+ * The configuration of a post-training run.
  *
  * @param name names the run and its folder
- * @param seed everything random follows from it
+ * @param seed root of all random seeds
  * @param models the models of the run by name
- * @param task where problems come from
- * @param environment what the policy interacts with
- * @param episodes the limits of that interaction
+ * @param task dataset or problem generator
+ * @param environment tools or a game that the policy interacts with
+ * @param episodes turn and token limits of an episode
  * @param rewards the reward channels by name
- * @param evaluators what is measured on held-out problems, by name
- * @param validation the loss on held-out problems
- * @param engine how the work is cut up
- * @param checkpoints when to save and what to keep
- * @param nodes the policies that train side by side, by name; empty for one
+ * @param evaluators evaluations on the held-out set, by name
+ * @param validation the loss on the held-out set
+ * @param engine parallelism, precision and memory settings
+ * @param checkpoints checkpoint frequency and retention
+ * @param nodes the policies of a swarm by name; empty for a single policy
  * @param exchange how nodes share their rollouts
- * @param scheduled whether it is run again and again
- * @param trackers where else it is shown
+ * @param scheduled settings for recurring training
+ * @param trackers experiment trackers
  * @param rollouts where RL phases sample
- * @param phases what is done, in order
+ * @param phases training phases, in order
  */
 @Doc("The configuration of a post-training run.")
 public record Recipe(
@@ -103,7 +103,7 @@ public record Recipe(
         List<PhaseRecipe> phases)
         implements Serializable {
 
-    /** Checks what concerns one key; {@link #contradictions} checks what concerns several. */
+    /** Validates individual keys; {@link #contradictions} validates their combinations. */
     public Recipe {
         Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
         Check.that(!models.isEmpty(), "models", "{}", "must name at least one model");
@@ -117,14 +117,14 @@ public record Recipe(
         phases = List.copyOf(phases);
     }
 
-    /** Refuses names of reward channels that metrics have. */
+    /** Rejects reward channel names that are reserved for metrics. */
     public static void requireChannels(Map<String, Reward> rewards) {
         for (String taken : List.of("mean", "std", "dropped")) {
             Check.that(!rewards.containsKey(taken), "rewards", taken, "is the name of a metric; choose another");
         }
     }
 
-    /** Contradictions between keys, all of them, one sentence each; empty for a sound recipe. */
+    /** Returns all conflicts between keys, one sentence each; empty for a valid recipe. */
     public List<String> contradictions() {
         return new RecipeContradictions(this).found();
     }
@@ -148,12 +148,12 @@ public record Recipe(
         return names;
     }
 
-    /** Held-out problems that an evaluator takes: all, where fewer are held out than it would. */
+    /** Returns the number of problems that an evaluator uses, capped at the size of the held-out set. */
     public int problems(Evaluator evaluator) {
         return (int) Math.min(evaluator.problems(), task.size(Split.HELD_OUT));
     }
 
-    /** What a reward that fails means to evaluators: what all phases with rewards say, if they agree; else it stops. */
+    /** Returns how evaluators handle reward failures: as the phases with rewards do if they agree, else by stopping. */
     public FailedReward failedRewards() {
         List<FailedReward> said = phases.stream()
                 .flatMap(phase -> phase.failedReward().stream())
@@ -162,17 +162,17 @@ public record Recipe(
         return said.size() == 1 ? said.get(0) : FailedReward.STOP;
     }
 
-    /** The model that a run is about: others, such as judges, are trained before it. */
+    /** Returns the name of the run's main model. Others, such as reward models, are trained before it. */
     private String trainedLast() {
         return phases.get(phases.size() - 1).model();
     }
 
-    /** How the model that the last phase trains is given prompts. */
+    /** Returns the prompt format of the last phase's model. */
     public PromptRecipe prompts() {
         return trained().prompts();
     }
 
-    /** A model by its name, null if there is none; of a copy the one that it is a copy of. */
+    /** Returns the named model, resolving a copy to its original; null if there is none. */
     public @Nullable ModelRecipe model(String key) {
         ModelRecipe model = models.get(key);
         return model instanceof ModelRecipe.Copy copy ? models.get(copy.model()) : model;
@@ -188,7 +188,7 @@ public record Recipe(
         return model;
     }
 
-    /** The same recipe with another task, which nodes that had the same have too. */
+    /** Returns a copy with another task, which also replaces the old one in the nodes that used it. */
     public Recipe with(Task other) {
         Map<String, NodeRecipe> changed = new TreeMap<>(nodes);
         changed.replaceAll((key, node) -> node.task().equals(task) ? node.with(other) : node);
@@ -230,16 +230,16 @@ public record Recipe(
     }
 
     /**
-     * The recipe cut where phases begin to train another model, and before a phase whose model judges itself, as a
-     * judge is loaded from a checkpoint: one for each part, in their order. A part that trains a judge measures
-     * nothing, as evaluators ask a model to write.
+     * Splits the recipe into consecutive parts. A part starts where the trained model changes, and at a phase whose
+     * model is its own LLM judge, because judges load from a checkpoint. If there are several parts, those that train a
+     * reward model have no evaluators, which need text generation.
      */
     public List<Recipe> parts() {
         return parts(step -> true);
     }
 
     /**
-     * As {@link #parts()}, but a model that judges itself is cut only after steps that have, or will get, a checkpoint.
+     * Like {@link #parts()}, but splits before a self-judging phase only at steps that have, or will get, a checkpoint.
      */
     public List<Recipe> parts(IntPredicate isSaved) {
         List<Recipe> parts = new ArrayList<>();
@@ -263,7 +263,7 @@ public record Recipe(
         return phases.get(0).objective().trainsWriter() ? this : with(rewards, Map.of());
     }
 
-    /** The same recipe with other rewards, and the evaluators that these are enough for. */
+    /** Returns a copy with other rewards, without the evaluators that need a missing channel. */
     public Recipe with(Map<String, Reward> others) {
         Map<String, Evaluator> enough = new TreeMap<>(evaluators);
         enough.values()
@@ -296,7 +296,7 @@ public record Recipe(
     }
 
     /**
-     * The same recipe with some of its phases, and what nodes say of those; without exchange if none of them samples.
+     * Returns a copy with only the given phases and their node settings. Disables the exchange if none of them samples.
      */
     public Recipe with(String otherName, List<PhaseRecipe> some) {
         Set<String> names = some.stream().map(PhaseRecipe::name).collect(Collectors.toSet());
@@ -327,19 +327,19 @@ public record Recipe(
         return losesBest ? Records.with(part, "checkpoints", checkpoints.withoutBest()) : part;
     }
 
-    /** All nodes by name, also where there is only one: that has the name of its model. */
+    /** Returns all nodes by name. A recipe without nodes has an implicit one, named after its model. */
     public SortedMap<String, NodeRecipe> allNodes() {
         return nodes.isEmpty() ? new TreeMap<>(Map.of(trainedLast(), single())) : new TreeMap<>(nodes);
     }
 
-    /** How a node's model is given prompts; of a node that isn't there as {@link #prompts()}. */
+    /** Returns the prompt format of a node's model, or {@link #prompts()} for an unknown node. */
     public PromptRecipe prompts(String node) {
         NodeRecipe known = allNodes().get(node);
         ModelRecipe model = known == null ? null : model(known.model());
         return model == null ? prompts() : model.prompts();
     }
 
-    /** What a node trains on and how. */
+    /** Returns the settings of a node, which must exist. */
     public NodeRecipe node(String node) {
         return Objects.requireNonNull(allNodes().get(node), node);
     }

@@ -14,21 +14,21 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.DefaultKeys.Undecided;
 
 /**
- * Completes short recipes: what they leave out is written in, from defaults and from what is around.
+ * Resolves a recipe by filling in defaults and {@code auto} keys.
  *
- * @param schema the keys that there are
- * @param records reads what is complete
- * @param around decides what defaults can't know
+ * @param schema the known keys and components
+ * @param records parses resolved subtrees
+ * @param around information about the cluster, models and data
  */
 record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings around) {
     private static final String NODES = "nodes";
 
-    /** Completes a whole recipe; nodes come last, as they have from the recipe what they don't say. */
+    /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
     void complete(String source, YamlNode root, SettingOverrides settings) {
         if (!(root instanceof YamlNode.Mapping recipe)) {
             return;
         }
-        // Before what is missing: it may be there under a misspelt name.
+        // Report unknown keys first, since a missing key may just be misspelt.
         RecordReader.requireKnown(Recipe.class, recipe, "");
         requireEssentials(source, recipe);
         YamlNode nodes = recipe.values().remove(NODES);
@@ -46,7 +46,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
     }
 
-    /** Decides what needs a valid recipe: the settings that depend on its memory plan, and its models' revisions. */
+    /** Resolves the settings that need a valid recipe: model revisions, and sizes that depend on the memory plan. */
     Recipe finish(Recipe recipe, YamlNode root) {
         Recipe pinned =
                 (Recipe) new RecordReader(schema, new RevisionPinning(recipe, around)).read(Recipe.class, root, "");
@@ -63,7 +63,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         return Records.with(pinned, "engine", engine);
     }
 
-    /** Completes a part of a recipe that stands by itself. */
+    /** Resolves a standalone recipe fragment. */
     YamlNode complete(Class<?> type, YamlNode part) {
         return complete(type, part, "", part);
     }
@@ -99,7 +99,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         return value instanceof YamlNode.Scalar scalar ? scalar.text() : value.shown();
     }
 
-    /** What no default can know, in one message. */
+    /** Reports missing {@code models} and {@code task} keys in one message. */
     private static void requireEssentials(String source, YamlNode.Mapping recipe) {
         List<String> missing = new ArrayList<>();
         for (String key : List.of("models", "task")) {

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.io.StringWriter;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
-/** How the bytes of a recipe are text: in UTF-8, or as its byte-order mark says (YAML 1.2, 5.2). */
+/** Decodes recipe files as UTF-8, unless a byte-order mark selects another encoding (YAML 1.2, 5.2). */
 public final class RecipeEncoding {
     private RecipeEncoding() {}
 
     /**
-     * The text, without the mark.
+     * Returns the text without its byte-order mark.
      *
-     * @throws java.nio.charset.CharacterCodingException if it is none
+     * @throws java.nio.charset.CharacterCodingException if the bytes are invalid in that encoding
      */
     public static String decode(byte[] bytes) throws IOException {
         StringWriter text = new StringWriter();

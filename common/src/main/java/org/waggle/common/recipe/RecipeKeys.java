@@ -6,18 +6,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.waggle.common.failure.Secrets;
 
-/**
- * A recipe as a flat table, for places that know no trees: {@code phases.grpo.steps} and its value. What may be a
- * secret isn't in it.
- */
+/** Flattens a recipe into dotted keys, such as {@code phases.grpo.steps}, and their values. Omits possible secrets. */
 public final class RecipeKeys {
     private final SortedMap<String, String> keys = new TreeMap<>();
 
     private RecipeKeys() {}
 
     /**
-     * The keys of a recipe: names of maps joined by dots, items of lists by their name or else their place from 0. A
-     * list of plain values is one of them.
+     * Returns the flattened recipe. List items are keyed by name, or else by zero-based index. A list of scalars is a
+     * single value.
      *
      * @param source name of the file, for messages
      * @throws org.waggle.common.failure.RunException if it isn't YAML

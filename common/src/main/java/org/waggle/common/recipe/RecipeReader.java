@@ -19,8 +19,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Json;
 
 /**
- * Reads a recipe, strictly: what it doesn't understand wholly it refuses, with one message that says file, line, path,
- * what and remedy.
+ * Parses recipes strictly. Anything unknown or invalid is rejected with one message that gives the file, line, key
+ * path, problem and fix.
  */
 public final class RecipeReader {
     private static final Pattern SENTENCE = Pattern.compile("[A-Z][a-z]+(?: value:)? ([^ :]+).*", Pattern.DOTALL);
@@ -31,7 +31,7 @@ public final class RecipeReader {
     private final RecordReader records;
     private final @Nullable RecipeDefaults defaults;
 
-    /** A reader of complete recipes, such as runs keep, that knows the given components. */
+    /** Creates a reader for resolved recipes, as stored by runs. */
     public RecipeReader(ComponentRegistry registry) {
         this.schema = new RecipeSchema(registry);
         this.records = new RecordReader(schema);
@@ -39,9 +39,9 @@ public final class RecipeReader {
     }
 
     /**
-     * A reader of recipes as people write them, which may leave out what has a default.
+     * Creates a reader for user-written recipes, which may omit keys that have defaults.
      *
-     * @param around decides what defaults can't know
+     * @param around information about the cluster, models and data, for {@code auto} keys
      */
     public RecipeReader(ComponentRegistry registry, Surroundings around) {
         this.schema = new RecipeSchema(registry);
@@ -53,20 +53,19 @@ public final class RecipeReader {
      * Reads a recipe.
      *
      * @param source name of the file, for messages
-     * @param yamlText what the file holds
-     * @param overrides {@code path=value} in the order of the command line, such as {@code phases.grpo.steps=3}; a
-     *     value is YAML, replaces what the file says, and is checked as strictly
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @param overrides {@code path=value} in command-line order, such as {@code phases.grpo.steps=3}; each value is
+     *     YAML, replaces the file's value and is validated in the same way
+     * @throws RunException of kind {@link FailureKind#INPUT} if the recipe is invalid
      */
     public Recipe read(String source, String yamlText, List<String> overrides) {
         return read(source, yamlText, overrides, recipe -> Optional.empty());
     }
 
     /**
-     * Reads a recipe, and tries it.
+     * Reads a recipe and runs an extra check on it.
      *
-     * @param use extra check of a valid recipe; its objection is reported with file and line
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @param use checks the otherwise valid recipe; its error is reported with file and line
+     * @throws RunException of kind {@link FailureKind#INPUT} if the recipe is invalid
      */
     public Recipe read(
             String source, String yamlText, List<String> overrides, Function<Recipe, Optional<Objection>> use) {
@@ -87,16 +86,16 @@ public final class RecipeReader {
             throw new RunException(FailureKind.INPUT, contradictions(source, root, found));
         }
         requireUsable(use.apply(recipe), root);
-        // Last, because trying the recipe has downloaded its models.
+        // Last, because it needs the models that the extra check downloads.
         return defaults == null ? recipe : defaults.finish(recipe, root);
     }
 
     /**
-     * A recipe as it was given, whose components, model and data aren't looked at.
+     * Returns the unresolved recipe with overrides applied, without validating its components, model or data.
      *
      * @param source name of the file, for messages
-     * @param overrides as {@link #read} takes them
-     * @throws RunException of kind {@link FailureKind#INPUT} if it isn't YAML, or an override has no place in it
+     * @param overrides as for {@link #read}
+     * @throws RunException of kind {@link FailureKind#INPUT} if it isn't YAML, or an override's path is invalid
      */
     public GivenRecipe given(String source, String yamlText, List<String> overrides) {
         boolean isNamed = YamlPath.child(parsed(source, yamlText), NAME).isPresent()
@@ -170,7 +169,7 @@ public final class RecipeReader {
         for (SetOption option : settings.others()) {
             option.applyTo(root, isShort);
             if (isShort) {
-                // The next one may name what this one has brought.
+                // The next override may refer to a name that this one introduced.
                 ShortForms.writeOut(source, root);
             }
         }
@@ -190,12 +189,12 @@ public final class RecipeReader {
     }
 
     /**
-     * Reads a file of another kind, as strictly as a recipe.
+     * Reads another kind of YAML file, as strictly as a recipe.
      *
-     * @param kind what its keys are
+     * @param kind the record that defines its keys
      * @param source name of the file, for messages
-     * @param use extra check of what was read; its objection is reported with file and line
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @param use extra check of the result; its error is reported with file and line
+     * @throws RunException of kind {@link FailureKind#INPUT} if the file is invalid
      */
     public <T extends Record> T read(
             Class<T> kind, String source, String yamlText, Function<T, Optional<Objection>> use) {
@@ -206,10 +205,10 @@ public final class RecipeReader {
     }
 
     /**
-     * Reads the part of a recipe that says how work is cut up, whatever components the rest names.
+     * Reads only the {@code engine} section of a recipe, whose components need not be registered.
      *
      * @param source name of the file, for messages
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @throws RunException of kind {@link FailureKind#INPUT} if the section is missing or invalid
      */
     public EngineRecipe engine(String source, String yamlText) {
         YamlNode root = parsed(source, yamlText);
@@ -217,11 +216,10 @@ public final class RecipeReader {
     }
 
     /**
-     * Reads the part of a recipe that judges: {@code rewards} and {@code composer}, or a single reward, which is then
-     * the channel of its type's name.
+     * Reads {@code rewards} and {@code composer}, or a single reward, whose channel is then named after its type.
      *
      * @param source name of the text, for messages
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @throws RunException of kind {@link FailureKind#INPUT} if the text is invalid
      */
     public RewardRecipe rewards(String source, String yamlText) {
         YamlNode root = parsed(source, yamlText);
@@ -252,11 +250,11 @@ public final class RecipeReader {
     }
 
     /**
-     * Reads the part of a recipe that a model is measured on: {@code task} and {@code rewards}, or a task alone.
+     * Reads an evaluation's {@code task} and {@code rewards}, or only a task.
      *
      * @param source name of the text, for messages
-     * @param otherwise channels of a task alone
-     * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with it
+     * @param otherwise reward channels to use if the text is only a task
+     * @throws RunException of kind {@link FailureKind#INPUT} if the text is invalid
      */
     public TaskRecipe task(String source, String yamlText, SortedMap<String, Reward> otherwise) {
         YamlNode root = parsed(source, yamlText);
@@ -272,7 +270,7 @@ public final class RecipeReader {
     }
 
     /**
-     * Reads some keys of a recipe. The others must exist, but their values are not read.
+     * Reads some keys of a recipe. Any others must be known recipe keys, but their values are not read.
      *
      * @param kind a record whose keys are among the recipe's
      * @throws RunException of kind {@link FailureKind#INPUT} for anything wrong with those keys
@@ -293,7 +291,10 @@ public final class RecipeReader {
         return part(EnvironmentRecipe.class, overridden(source, recipe, overrides));
     }
 
-    /** Whether it has a key of a recipe; a component, which has a type, may have one of that name too. */
+    /**
+     * Returns whether the root is a recipe fragment with this key. A map with {@code type} is a component, even if it
+     * has the key.
+     */
     private static boolean isPart(YamlNode root, String key) {
         return root instanceof YamlNode.Mapping mapping
                 && mapping.values().containsKey(key)
@@ -327,7 +328,7 @@ public final class RecipeReader {
         try {
             return recipe.contradictions();
         } catch (RuntimeException e) {
-            // Only components run code of others here.
+            // Components are the only third-party code that runs here.
             throw new RunException(
                     FailureKind.INPUT,
                     "Cannot check %s: one of its components threw %s".formatted(source, OneLine.of(e)),

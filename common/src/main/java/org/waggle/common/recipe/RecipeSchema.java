@@ -21,7 +21,7 @@ import org.waggle.common.data.Shorthand;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
 
-/** What a recipe can say: the keys of every record, and the components of every axis. */
+/** The schema of recipes: the keys of every record, and the components of every extension point (axis). */
 final class RecipeSchema {
     private static final Map<Class<?>, Map<String, Class<?>>> OWN = Map.ofEntries(
             Map.entry(
@@ -91,24 +91,23 @@ final class RecipeSchema {
 
     private final ComponentRegistry registry;
 
-    /** The registered components beside the models, prompts and references that this package brings. */
+    /** Combines the registered components with this package's built-in ones. */
     RecipeSchema(ComponentRegistry registry) {
         this.registry = registry;
     }
 
-    /** The components of an axis by name; a registered one can't take the name of one of ours. */
+    /** Returns an extension point's components by name. This package's own take precedence over registered ones. */
     SortedMap<String, Class<?>> components(Class<?> axis) {
         SortedMap<String, Class<?>> components = new TreeMap<>(registry.components(axis));
         components.putAll(OWN.getOrDefault(axis, Map.of()));
         return Collections.unmodifiableSortedMap(components);
     }
 
-    /** The component of a name on an axis. */
     Optional<Class<?>> component(Class<?> axis, String name) {
         return Optional.ofNullable(components(axis).get(name));
     }
 
-    /** All that can be the type of an axis: its components, and of phases the methods too. */
+    /** Returns the valid {@code type} values of an extension point: its components and, for phases, the methods. */
     SortedSet<String> names(Class<?> axis) {
         SortedSet<String> names = new TreeSet<>(components(axis).keySet());
         if (axis == PhaseRecipe.class) {
@@ -117,18 +116,17 @@ final class RecipeSchema {
         return names;
     }
 
-    /** The method of a name. */
     Optional<TrainingMethod> method(String name) {
         return Optional.ofNullable(registry.methods().get(name)).map(yaml -> TrainingMethod.read(name, yaml));
     }
 
     /**
-     * A key whose value stands for a component.
+     * A shorthand key, whose value alone specifies a component.
      *
-     * @param component its type
+     * @param component the component's type name
      */
     record Abbreviation(String component, Key key) {
-        /** Whether a value can stand for it; what is nearly a name on the axis is a misspelt one. */
+        /** Returns whether a value matches this shorthand. A value close to a component name is treated as a typo. */
         private boolean fits(YamlNode.Scalar value, Collection<String> names) {
             boolean isText = key.component().getType() == String.class;
             boolean isNumber = !value.quoted() && ScalarReader.needsQuotes(value.text());
@@ -141,7 +139,7 @@ final class RecipeSchema {
         }
     }
 
-    /** The component that a value stands for which is no name on the axis. */
+    /** Returns the shorthand that matches a value that is not a component name. */
     Optional<Abbreviation> abbreviation(Class<?> axis, YamlNode.Scalar value) {
         SortedSet<String> names = names(axis);
         return abbreviations(axis).stream()
@@ -149,13 +147,15 @@ final class RecipeSchema {
                 .findFirst();
     }
 
-    /** The type of a map without one: of the only component of the axis that a value can stand for. */
+    /** Returns the default {@code type}: the extension point's component with a shorthand, if there is exactly one. */
     Optional<String> usual(Class<?> axis) {
         List<Abbreviation> all = abbreviations(axis);
         return all.size() == 1 ? Optional.of(all.get(0).component()) : Optional.empty();
     }
 
-    /** Whether a map without a type has a path, which the usual component takes and the given one lacks. */
+    /**
+     * Returns whether an untyped map has a {@code path}, which the default component accepts and the given one lacks.
+     */
     boolean impliesAnother(Class<?> axis, Class<?> component, YamlNode.Mapping mapping) {
         if (!axis.isInterface() || usual(axis).isEmpty()) {
             return false;
@@ -166,7 +166,7 @@ final class RecipeSchema {
                 && keys(component).stream().noneMatch(key -> key.name().equals(name));
     }
 
-    /** What else a text alone can be that is no name on the axis, for messages; empty if nothing. */
+    /** Returns a hint on writing an unknown name as a path; empty if no component has a path shorthand. */
     String orPath(Class<?> axis, String name) {
         return abbreviations(axis).stream()
                 .filter(each -> each.key().name().equals("path"))
@@ -183,7 +183,7 @@ final class RecipeSchema {
                 .toList();
     }
 
-    /** The name of a component on its axis. */
+    /** Returns a component's {@code type} name. */
     String name(Class<?> axis, Class<?> component) {
         return components(axis).entrySet().stream()
                 .filter(entry -> entry.getValue() == component)
@@ -202,7 +202,6 @@ final class RecipeSchema {
         return Arrays.stream(components).map(Key::new).toList();
     }
 
-    /** The key of a name that a record has. */
     static Key key(Class<?> record, String name) {
         return keys(record).stream()
                 .filter(key -> key.name().equals(name))
@@ -221,13 +220,13 @@ final class RecipeSchema {
             return Names.kebab(component.getName());
         }
 
-        /** What it means; empty if nobody said. */
+        /** Returns the key's description, or an empty string. */
         String doc() {
             Doc doc = component.getAnnotation(Doc.class);
             return doc == null ? "" : doc.value();
         }
 
-        /** What it is where a recipe leaves it out; nothing if that must be said, or decided. */
+        /** Returns the key's default; empty if it has no fixed default. */
         Optional<YamlNode> otherwise() {
             Default otherwise = component.getAnnotation(Default.class);
             String place = "default of " + name();
@@ -247,7 +246,7 @@ final class RecipeSchema {
                     : value;
         }
 
-        /** What it is in a complete recipe that lacks it; nothing if none may. */
+        /** Returns the value to assume if a resolved recipe lacks this key; empty if the key is required. */
         Optional<YamlNode> ifLacking() {
             Later later = component.getAnnotation(Later.class);
             if (later == null) {
@@ -260,7 +259,8 @@ final class RecipeSchema {
         }
 
         /**
-         * The value that a written recipe leaves out: short and complete recipes mean it alike by the key's absence.
+         * Returns the value that the writer omits, because the key's absence implies it in both user-written and
+         * resolved recipes.
          */
         Optional<YamlNode> unwritten() {
             return ifLacking()
@@ -274,12 +274,12 @@ final class RecipeSchema {
                     .map(former -> new YamlParser(place, line -> place).parse(former.value()));
         }
 
-        /** How it is decided where a recipe leaves it out. */
+        /** Returns the rule that resolves {@code auto} for this key, if any. */
         Optional<Choice> choice() {
             return Optional.ofNullable(component.getAnnotation(Auto.class)).map(Auto::value);
         }
 
-        /** What it is unless said, as documentation has it. */
+        /** Returns the default as shown in the reference documentation. */
         String unlessSaid() {
             Default otherwise = component.getAnnotation(Default.class);
             return otherwise == null || isAutoIfOmitted()

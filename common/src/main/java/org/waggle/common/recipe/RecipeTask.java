@@ -6,7 +6,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 
-/** What a phase says that has no task of its own. */
+/** A placeholder for the recipe's top-level task, in a phase without its own. */
 @Doc("Uses the recipe's top-level task in a phase.")
 public record RecipeTask() implements Task {
     @Override

@@ -19,8 +19,8 @@ import org.waggle.common.data.Records;
 import org.waggle.common.spi.ComponentRegistry;
 
 /**
- * Writes a recipe so that {@link RecipeReader} reads an equal one: every key, in the order of the records, {@code type}
- * first and maps by name. Equal recipes are written alike, so that the text has a hash that means something.
+ * Writes a recipe as canonical YAML that round-trips through {@link RecipeReader}: keys in declaration order,
+ * {@code type} first and maps sorted by name. Equal recipes give identical text, and so equal hashes.
  */
 public final class RecipeWriter {
     private final RecipeSchema schema;
@@ -70,7 +70,7 @@ public final class RecipeWriter {
         return declared.isRecord() ? keys(value) : scalar(value);
     }
 
-    /** A list that is no other's, as YAML would refer back to it. */
+    /** Always returns a new list, because a shared instance would be written as a YAML alias. */
     private List<Object> list(Type of, Collection<?> values) {
         List<Object> list = new ArrayList<>();
         values.forEach(value -> list.add(value(of, value)));

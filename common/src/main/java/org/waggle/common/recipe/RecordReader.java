@@ -22,8 +22,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 
 /**
- * Makes records of nodes. Strict: every key of a record must be there, once, with a value of its type, and no other;
- * what a record's constructor refuses is told with the line of the key.
+ * Converts YAML nodes to records, rejecting missing keys, unknown keys and values of the wrong type. A constructor's
+ * validation error is reported with the key's line.
  */
 final class RecordReader {
     private static final Pattern REFUSED = Pattern.compile("Invalid ([^ ]+): .*", Pattern.DOTALL);
@@ -42,7 +42,7 @@ final class RecordReader {
         this.rewrite = rewrite;
     }
 
-    /** A value of a record's type from a node; the path is for messages, empty at the root. */
+    /** Converts a node to the given type. The path is for messages, and empty at the root. */
     Object read(Type type, YamlNode node, String path) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
@@ -168,7 +168,7 @@ final class RecordReader {
         return new RunException(FailureKind.INPUT, refused(message, mapping, path), cause);
     }
 
-    /** With the place of the key that the message begins with, where that is known. */
+    /** Appends the location of the key that the message names, or else of the enclosing map. */
     private static String refused(String message, YamlNode.Mapping mapping, String path) {
         Matcher matcher = REFUSED.matcher(message);
         if (!matcher.matches()) {
@@ -193,7 +193,7 @@ final class RecordReader {
                 RecipeSchema.keys(record).stream().map(RecipeSchema.Key::name).toList());
     }
 
-    /** The path of a key below another. */
+    /** Appends a key to a dotted path. */
     static String below(String path, String key) {
         return path.isEmpty() ? key : path + "." + key;
     }
@@ -215,7 +215,7 @@ final class RecordReader {
         return new RunException(FailureKind.INPUT, meaning.isEmpty() ? what : "%s (%s)".formatted(what, meaning));
     }
 
-    /** A sentence with where the value stands and lies. */
+    /** Returns an input error with the node's source location and key path appended. */
     static RunException failure(String what, YamlNode node, String path) {
         return new RunException(FailureKind.INPUT, at(what, node, path));
     }

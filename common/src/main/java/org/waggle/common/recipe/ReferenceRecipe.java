@@ -4,12 +4,12 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** Which policy an objective compares with. */
+/** Selects an objective's reference policy. */
 public sealed interface ReferenceRecipe extends Component {
-    /** True if the reference becomes the policy as a step of the phase, counted from 1, finds it. */
+    /** Returns whether the policy is copied to the reference at the start of this step of the phase, counted from 1. */
     boolean isTakenAt(int step);
 
-    /** There is none. */
+    /** No reference policy. */
     @Doc("No reference model, for objectives that need none.")
     record None() implements ReferenceRecipe {
         @Override
@@ -27,7 +27,7 @@ public sealed interface ReferenceRecipe extends Component {
         }
     }
 
-    /** The model as it was some steps ago at most. */
+    /** A copy of the policy that is refreshed at a fixed interval. */
     @Doc("A frozen copy of the policy that is synchronized with it at a fixed interval.")
     record Periodic(
             @Doc("Synchronization interval in steps, >= 1.") int everySteps) implements ReferenceRecipe {
@@ -42,7 +42,7 @@ public sealed interface ReferenceRecipe extends Component {
         }
     }
 
-    /** What an adapter is added to. */
+    /** The base model without its adapter. */
     @Doc("The base model with its adapter disabled. Needs no extra weights in memory.")
     record Base() implements ReferenceRecipe {
         @Override

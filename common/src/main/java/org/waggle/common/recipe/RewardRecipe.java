@@ -13,7 +13,7 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
-/** The part of a recipe that judges completions, by itself: what {@code waggle reward} tries. */
+/** The reward settings of a recipe on their own, as used by {@code waggle reward}. */
 @Doc("Reward functions and how they are combined.")
 public record RewardRecipe(
         @Doc("Reward functions by name. Each scores every completion and forms one reward channel.")
@@ -21,7 +21,7 @@ public record RewardRecipe(
 
         @Default("weighted-sum") @Doc("Combines the reward channels into one reward.")
         Composer composer) {
-    /** Sorts the channels, and checks that the composer can do with them. */
+    /** Sorts the channels, and checks that the composer accepts them. */
     public RewardRecipe {
         Check.that(!rewards.isEmpty(), "rewards", "{}", "must name at least one reward channel");
         String objection = composer.objection(rewards.keySet());
@@ -31,7 +31,7 @@ public record RewardRecipe(
         rewards = new TreeMap<>(rewards);
     }
 
-    /** One channel that is the reward. */
+    /** Returns a recipe with one channel, whose score is the reward. */
     static RewardRecipe of(String channel, Reward reward) {
         return new RewardRecipe(Map.of(channel, reward), new OnlyChannel());
     }

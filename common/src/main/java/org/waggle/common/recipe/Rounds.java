@@ -25,9 +25,9 @@ final class Rounds {
     }
 
     /**
-     * The phases of all rounds, in order.
+     * Returns the phases of all rounds, in order.
      *
-     * @param named its phases, which have their types and names
+     * @param named the phases of one round, with types and names filled in
      */
     static List<YamlNode> writtenOut(YamlNode.Mapping rounds, YamlNode.Items named) {
         int times = times(rounds);
@@ -49,7 +49,7 @@ final class Rounds {
         return phases;
     }
 
-    /** A phase of a few steps would lose more by moments of zero than it learns. */
+    /** Keeps the optimizer moments by default, since resetting them would cost a short phase more than it learns. */
     private static void keepMoments(YamlNode.Mapping phase) {
         YamlNode optimizer = phase.values()
                 .computeIfAbsent(OPTIMIZER, key -> new YamlNode.Mapping(new LinkedHashMap<>(), phase.place()));
@@ -58,7 +58,7 @@ final class Rounds {
         }
     }
 
-    /** What is repeated. */
+    /** Returns the phases to repeat. */
     static YamlNode.Items phases(YamlNode.Mapping rounds) {
         for (Map.Entry<String, YamlNode> key : rounds.values().entrySet()) {
             if (!List.of(TYPE, TIMES, PHASES).contains(key.getKey())) {

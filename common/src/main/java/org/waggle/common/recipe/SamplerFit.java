@@ -7,14 +7,14 @@ import java.util.TreeSet;
 import org.waggle.common.spi.Sampler;
 
 /**
- * What a sampler has to work with.
+ * The settings that a sampler is validated against.
  *
  * @param slots decoding slots
- * @param samples completions of a group
+ * @param samples group size
  * @param channels names of the rewards
  */
 public record SamplerFit(int slots, int samples, Collection<String> channels) {
-    /** Returns one sentence for each thing that the sampler under a key lacks. */
+    /** Returns one error message for each unmet requirement of the sampler at {@code key}. */
     public List<String> contradictions(String key, Sampler sampler) {
         List<String> found = new ArrayList<>();
         if (sampler.slotsNeeded() > slots) {

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.waggle.common.failure.RunException;
 
 /**
- * Reads numbers, truths, words and text by the type that is wanted: {@code yes} is a truth where one is wanted and a
- * text where that is, and quotes, which templates put around everything, change neither a number nor a truth.
+ * Parses scalars by their expected type, so {@code yes} can be a boolean or a string. Numbers and booleans may be
+ * quoted, because templates often quote everything.
  */
 final class ScalarReader {
     private static final Pattern NUMBER = Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
@@ -20,7 +20,7 @@ final class ScalarReader {
 
     private static final Pattern UNDERSCORE = Pattern.compile("(?<=[0-9])_(?=[0-9])");
 
-    /** The words of YAML 1.1. */
+    /** The boolean literals of YAML 1.1. */
     private static final Map<String, Boolean> TRUTHS =
             Map.of("true", true, "yes", true, "on", true, "false", false, "no", false, "off", false);
 
@@ -43,7 +43,7 @@ final class ScalarReader {
         return type == boolean.class || type == Boolean.class ? truth(scalar, path) : number(type, scalar, path);
     }
 
-    /** A type as messages and documentation call it. */
+    /** Describes a type for messages and documentation. */
     static String kind(Class<?> type) {
         if (type == int.class || type == Integer.class || type == long.class || type == Long.class) {
             return "an integer";
@@ -66,7 +66,7 @@ final class ScalarReader {
         throw new IllegalStateException("Cannot read a recipe into %s: no such type of key".formatted(type.getName()));
     }
 
-    /** True if the text, standing there without quotes, would be read as something else than text. */
+    /** Returns whether the text needs quotes to be parsed as a string. */
     static boolean needsQuotes(String text) {
         return NUMBER.matcher(text).matches()
                 || text.matches("|~|null|true|false|[-+]?\\.(inf|nan)|[-+]?0[xob][0-9a-fA-F_]+");
@@ -115,7 +115,7 @@ final class ScalarReader {
         return number;
     }
 
-    /** Also {@code 1e+06} and {@code 20.0}, as programs write whole numbers. */
+    /** Parses an integer, also accepting forms that programs emit, such as {@code 1e+06} and {@code 20.0}. */
     private static Object whole(Class<?> type, String text, YamlNode.Scalar scalar, String path) {
         boolean isInt = type == int.class || type == Integer.class;
         try {
@@ -128,7 +128,7 @@ final class ScalarReader {
             long largest = isInt ? Integer.MAX_VALUE : Long.MAX_VALUE;
             throw invalid(scalar, path, "must be an integer with an absolute value of at most %d".formatted(largest));
         } catch (NumberFormatException e) {
-            // An exponent of its own size.
+            // The exponent is out of range; report the error below.
         }
         throw invalid(scalar, path, "must be an integer");
     }

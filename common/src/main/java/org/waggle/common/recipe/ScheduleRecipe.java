@@ -6,7 +6,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * The learning rate over the updates of a phase: a linear warm-up from 0, then a shape down to {@code final-fraction}.
+ * A learning rate schedule over a phase's updates: linear warmup from 0, then a constant rate or a decay to
+ * {@code final-fraction} of the peak.
  */
 @Doc("Learning rate schedule of a phase: linear warmup from 0, then a constant rate or a decay.")
 public record ScheduleRecipe(
@@ -19,13 +20,13 @@ public record ScheduleRecipe(
         @Default("0") @Doc("Final learning rate as a fraction of the peak, in [0, 1]. Ignored by constant.")
         double finalFraction)
         implements Serializable {
-    /** How the rate falls. */
+    /** The schedule after warmup. */
     public enum Shape {
-        /** Stays at the highest rate. */
+        /** Stays at the peak rate. */
         CONSTANT,
-        /** Falls along a line. */
+        /** Linear decay. */
         LINEAR,
-        /** Falls along half a cosine. */
+        /** Cosine decay over half a period. */
         COSINE
     }
 

@@ -8,18 +8,18 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** Whether a recipe is run again and again, on what came since the last time. */
+/** Selects a single run or recurring training on new data. */
 public sealed interface ScheduledRecipe extends Component {
     /** Contradictions with the rest of the recipe, one sentence each. */
     default List<String> contradictions(Recipe recipe) {
         return List.of();
     }
 
-    /** It is run once. */
+    /** A single run. */
     @Doc("A single run, started with waggle train.")
     record None() implements ScheduledRecipe {}
 
-    /** It is run again and again by the command {@code scheduled}. */
+    /** Recurring runs, started by the {@code scheduled} command. */
     @Doc("Recurring runs, started with waggle scheduled. Each continues from an earlier run's model on the data"
             + " added since.")
     record Series(

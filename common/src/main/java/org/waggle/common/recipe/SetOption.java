@@ -7,21 +7,21 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * One {@code --set path=value}. The value is YAML and takes its place in the tree before anything is checked, so that
- * it is read as strictly as the file.
+ * One {@code --set path=value}. The YAML value is inserted into the tree before validation, so it is checked as
+ * strictly as the file.
  *
- * @param said as the command line has it, for messages
- * @param path where the value goes
- * @param value what goes there
+ * @param said the option as typed, for messages
+ * @param path the key to set
+ * @param value the new value
  */
 record SetOption(String said, YamlPath path, YamlNode value) {
-    /** Keys whose maps have names of the user's. */
+    /** Maps whose keys are names that the user chose. */
     private static final Set<String> NAMED = Set.of("models", "rewards", "evaluators", "nodes");
 
     /**
-     * Reads an option.
+     * Parses an option.
      *
-     * @param text {@code path=value}, after the name of the option where that isn't {@code --set}
+     * @param text {@code path=value}, preceded by the option's name unless that is {@code --set}
      */
     static SetOption parse(String text) {
         int space = text.startsWith("--") ? text.indexOf(' ') : -1;
@@ -42,9 +42,9 @@ record SetOption(String said, YamlPath path, YamlNode value) {
     }
 
     /**
-     * Puts the value into the tree; a new last key is let in, and left to the reader to refuse.
+     * Sets the value in the tree. An unknown final key is left for the reader to reject.
      *
-     * @param isShort whether the tree may lack what has a default: what is missing on the way is then made
+     * @param isShort whether the recipe is unresolved, in which case missing parent maps are created
      */
     void applyTo(YamlNode root, boolean isShort) {
         YamlNode parent = root;
@@ -64,7 +64,10 @@ record SetOption(String said, YamlPath path, YamlNode value) {
         }
     }
 
-    /** Makes the map of a step, with what stood there alone. A second name is made on purpose, or misspelt. */
+    /**
+     * Creates the map for a path segment, keeping any shorthand value there. Does not add a name to a non-empty
+     * user-named map, since it may be a typo.
+     */
     private void grow(YamlNode.Mapping parent, int depth) {
         String step = path.steps().get(depth);
         YamlNode before = parent.values().get(step);

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Names that a short recipe needn't say: of the run, its model, its rewards and its phases. */
+/** Expands a recipe's short forms, and fills in omitted names of the run, model, rewards and phases. */
 final class ShortForms {
-    /** Where a value stands beside keys that were set below it: {@code {=: sums.jsonl, max-tokens: 99}}. */
+    /** The key that keeps a shorthand value when overrides add keys to it: {@code {=: sums.jsonl, max-tokens: 99}}. */
     static final String ALONE = "=";
 
     private static final String NAME = "name";
@@ -21,7 +21,8 @@ final class ShortForms {
     private ShortForms() {}
 
     /**
-     * Writes the names out. Overrides need them, and may bring short forms again.
+     * Expands the short forms in place. Call it before overrides, which need the names, and after each one, which may
+     * add short forms.
      *
      * @param source name of the file
      */
@@ -45,7 +46,7 @@ final class ShortForms {
         }
     }
 
-    /** What a recipe without a task of its own asks: what the first phase with problems of its own does. */
+    /** Returns the default top-level task: the first task set in a phase that is not a SQL query. */
     private static Optional<YamlNode> firstTask(YamlNode.Items phases) {
         return phases.items().stream()
                 .flatMap(phase -> phase instanceof YamlNode.Mapping keys
@@ -56,7 +57,7 @@ final class ShortForms {
                 .findFirst();
     }
 
-    /** A single component, by its name or with its type, where there can be several. */
+    /** Wraps a single component, given as a name or a typed map, in a list. */
     private static void listed(YamlNode.Mapping recipe, String key) {
         YamlNode only = recipe.values().get(key);
         if (only != null && isOne(only)) {
@@ -70,7 +71,7 @@ final class ShortForms {
                 : node instanceof YamlNode.Scalar name && !name.missing();
     }
 
-    /** The file's name without folders and ending, in the letters that a run may have. */
+    /** Derives a valid run name from the file name, without folders or extension. */
     static String nameOf(String source) {
         String file = source.substring(Math.max(source.lastIndexOf('/'), source.lastIndexOf('\\')) + 1);
         String name = file.replaceFirst("\\.(ya?ml|json)$", "")
@@ -79,7 +80,9 @@ final class ShortForms {
         return name.isEmpty() ? "run" : name;
     }
 
-    /** A single model or reward, which gets a name: its own, unless there is a usual one. */
+    /**
+     * Wraps a scalar model or reward in a map. Its name is {@code usual}, or derived from the value if that is empty.
+     */
     private static void alone(YamlNode.Mapping recipe, String key, String usual) {
         if (recipe.values().get(key) instanceof YamlNode.Scalar value && !value.missing()) {
             recipe.values().put(key, map(usual.isEmpty() ? word(value.text()) : usual, value));

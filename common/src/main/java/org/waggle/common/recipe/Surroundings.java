@@ -8,25 +8,26 @@ import java.util.Set;
 import java.util.function.Function;
 import org.waggle.common.data.Choice;
 
-/** What a short recipe leaves to the place where it runs, and to the files that it names. */
+/** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
 public interface Surroundings {
     /**
-     * Executors as Spark's settings promise them, whoever has registered.
+     * The executors in Spark's configuration, whether or not they have registered.
      *
-     * @param executors how many, at least 1
-     * @param cores cores of each, at least 1
+     * @param executors number of executors, at least 1
+     * @param cores cores per executor, at least 1
      * @param hasGpus whether each has a GPU
      */
     record Cluster(int executors, int cores, boolean hasGpus) {}
 
     /**
-     * A model that is there.
+     * The metadata of a saved model.
      *
-     * @param parameters number of its weights
-     * @param hasChatTemplate whether it can be asked as a chat
+     * @param parameters parameter count
+     * @param hasChatTemplate whether it has a chat template
      * @param hiddenSize width of its residual stream
-     * @param isAdapter whether the folder holds an adapter; the numbers are then those of its base
-     * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or the usual steps
+     * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
+     * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
+     *     default number of steps
      * @param loraTargets gives the module names for a selection such as {@code all-linear}
      */
     record Checkpoint(
@@ -37,10 +38,10 @@ public interface Surroundings {
             int defaultTokens,
             Function<String, List<String>> loraTargets) {}
 
-    /** Where the run will be. */
+    /** Returns the cluster that the run will use. */
     Cluster cluster();
 
-    /** The model in a folder. */
+    /** Returns the metadata of the model in a folder. */
     Checkpoint checkpoint(String folder);
 
     /** Returns the guidance that the diffusion model in a folder was trained with, unless it was the default. */
@@ -53,7 +54,7 @@ public interface Surroundings {
         return model;
     }
 
-    /** Returns these surroundings for the data of some models, since what they generate decides how data are read. */
+    /** Returns a view that reads datasets for the given models, since their media type determines how data are read. */
     default Surroundings forModels(List<String> folders) {
         return this;
     }
@@ -63,10 +64,10 @@ public interface Surroundings {
         return OptionalLong.empty();
     }
 
-    /** How the files are written that a path of a dataset means, as recipes say it. */
+    /** Infers the file format of a dataset path, and returns its recipe name. */
     String format(String path);
 
-    /** What is in which column of such files: role to column. */
+    /** Infers the role-to-column mapping of a dataset's files. */
     Map<String, String> columns(String path, String format);
 
     /** Whether the path is a folder with a validation or test split beside its training files. */
@@ -74,17 +75,19 @@ public interface Surroundings {
         return false;
     }
 
-    /** What is in which column of a table, or of a query; one of the two is empty. */
+    /** Infers the role-to-column mapping of a table or query. One of the two arguments is empty. */
     Map<String, String> columnsOfTable(String name, String sql);
 
-    /** What is in which column of what a query makes of a run's samples. */
+    /** Infers the role-to-column mapping of a query over a run's rollouts. */
     Map<String, String> columnsOfSamples(String sql);
 
-    /** Returns the engine settings of a recipe on GPUs, with those of the open choices lowered until it fits. */
+    /** Returns the engine settings, with those in {@code open} lowered until the run fits in GPU memory. */
     default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
         return recipe.engine();
     }
 
-    /** Is told each decision: path of the key, its value as YAML, and how it was decided. A later one replaces it. */
+    /**
+     * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
+     */
     default void decided(String key, String value, String rule) {}
 }

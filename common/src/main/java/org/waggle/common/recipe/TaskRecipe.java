@@ -8,7 +8,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 
-/** The part of a recipe that says what a model is measured on, by itself: what {@code waggle evaluate} takes. */
+/** A task and its rewards on their own, as used by {@code waggle evaluate}. */
 @Doc("A task and its reward functions.")
 public record TaskRecipe(
         @Doc("Dataset or problem generator.") Task task,

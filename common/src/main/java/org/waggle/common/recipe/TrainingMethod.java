@@ -8,13 +8,13 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 
 /**
- * A method by its name: a phase with the components and numbers that the method has. A recipe changes any key of it.
+ * A named preset of components and hyperparameters for a phase. A recipe can override any key.
  *
  * @param name its {@code type} in {@code phases}
- * @param about what it does, in a sentence
- * @param paper where it is described
+ * @param about one-sentence description
+ * @param paper citation
  * @param purpose its group in listings; if empty, that of the {@link Paper} that names it
- * @param keys keys of the phase that aren't the default, as YAML
+ * @param keys the phase's non-default keys, as YAML
  */
 public record TrainingMethod(String name, String about, String paper, Optional<Purpose> purpose, String keys) {
     /** The methods of all plugins, by name. */
@@ -24,7 +24,7 @@ public record TrainingMethod(String name, String about, String paper, Optional<P
         return methods;
     }
 
-    /** A method of its file. */
+    /** Parses a method's YAML file. */
     static TrainingMethod read(String name, String yaml) {
         YamlNode root = parsed(name, yaml);
         YamlNode keys = YamlPath.child(root, "keys").orElseThrow(() -> missing(name, "keys"));
@@ -48,7 +48,7 @@ public record TrainingMethod(String name, String about, String paper, Optional<P
         return new YamlParser("method " + name, line -> "method %s line %d".formatted(name, line)).parse(yaml);
     }
 
-    /** A phase of this method, of which nothing else is said. */
+    /** Returns this method's phase, without overrides. */
     YamlNode.Mapping phase() {
         return parsed(name, keys) instanceof YamlNode.Mapping phase
                 ? phase

@@ -2,18 +2,18 @@ package org.waggle.common.recipe;
 
 import org.waggle.common.spi.Task;
 
-/** What a phase learns from. */
+/** The kind of supervision that a phase trains on. */
 public enum TrainingSignal {
-    /** Replies that the task shows. */
+    /** Target completions for supervised fine-tuning. */
     DEMONSTRATIONS,
-    /** Pairs of replies of which the task prefers one. */
+    /** Pairs of chosen and rejected completions. */
     PREFERENCES,
-    /** Replies that the task says to be right or wrong. */
+    /** Completions labelled correct or incorrect. */
     LABELS,
-    /** Scores of the policy's own completions, for which every task will do. */
+    /** Rewards for the policy's own completions, which work with any task. */
     REWARDS;
 
-    /** Whether a task has it. */
+    /** Returns whether a task provides this signal. */
     public boolean isIn(Task task) {
         return switch (this) {
             case DEMONSTRATIONS -> task.hasDemonstrations();

@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A value as a person wrote it, with where they did: a YAML tree that overrides may still change. */
+/** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
 sealed interface YamlNode {
     /** File and line of its key (of itself, in a list), or the override that it comes from. */
     String place();
 
-    /** How a message shows it. */
+    /** Returns its description for error messages. */
     String shown();
 
     /** True for a key without a value, and for {@code null} and {@code ~}. */
@@ -18,16 +18,16 @@ sealed interface YamlNode {
         return false;
     }
 
-    /** One that overrides change without this. */
+    /** Returns a deep copy that can be modified independently. */
     default YamlNode copy() {
         return this;
     }
 
     /**
-     * Text, number, truth or nothing; what it is, its reader decides.
+     * An untyped scalar, which the reader interprets as a string, number, boolean or null.
      *
-     * @param text what stands there, without quotes
-     * @param quoted true if it stands in quotes or is a text block, so that it can only be text
+     * @param text the value without quotes
+     * @param quoted true if it is quoted or a block scalar, which makes it valid as a string and never null
      */
     record Scalar(String text, boolean quoted, String place) implements YamlNode {
         @Override

@@ -24,12 +24,11 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
- * Reads YAML into {@link YamlNode}s. Of YAML only what a recipe needs: one document of maps, lists and scalars, no key
- * twice, no tags. An alias is a copy of what its anchor names, which may be changed by itself; {@code <<} takes a map's
- * keys over, as in YAML 1.1.
+ * Parses the YAML subset that recipes need into {@link YamlNode}s: one document of maps, lists and scalars, without
+ * duplicate keys or tags. Aliases become independent copies, and {@code <<} merges maps as in YAML 1.1.
  */
 final class YamlParser {
-    /** Aliases of aliases grow as fast as 2^n. */
+    /** Limits alias expansion, since nested aliases grow exponentially. */
     static final int MOST_COPIES = 10_000;
 
     private static final String MERGE = "<<";
@@ -41,17 +40,17 @@ final class YamlParser {
     private int copies;
 
     /**
-     * A parser of one text.
+     * Creates a parser for one text.
      *
-     * @param source what the text is, for messages
-     * @param places how a message names a line, from 1
+     * @param source name of the text, for messages
+     * @param places formats a line number, from 1, as a location for messages
      */
     YamlParser(String source, IntFunction<String> places) {
         this.source = source;
         this.places = places;
     }
 
-    /** The only document of the text. */
+    /** Parses the text, which must contain exactly one document. */
     YamlNode parse(String text) {
         try {
             Iterator<org.yaml.snakeyaml.nodes.Node> documents =
@@ -98,7 +97,7 @@ final class YamlParser {
                 .formatted(places.apply((int) line), e.getCodePoint(), e.getCodePoint());
     }
 
-    /** A node that was read before comes again by an alias. */
+    /** Converts a node, rejecting cycles and counting repeat visits as alias expansions. */
     private YamlNode convert(org.yaml.snakeyaml.nodes.Node node, String place) {
         if (!open.add(node)) {
             throw failure("Invalid anchor: &%s (it refers to itself), %s".formatted(node.getAnchor(), place(node)));
@@ -151,7 +150,7 @@ final class YamlParser {
         return values;
     }
 
-    /** What {@code <<} takes over: a map, or several, of which the first wins. */
+    /** Returns the maps that {@code <<} merges. Earlier ones take precedence. */
     private static List<YamlNode.Mapping> maps(YamlNode value) {
         List<YamlNode> maps = value instanceof YamlNode.Items items ? items.items() : List.of(value);
         return maps.stream()

@@ -7,15 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a value lies: {@code phases[1].steps}, or {@code phases.grpo.steps} with an item of a list by its {@code name}.
+ * The path to a YAML value: {@code phases[1].steps}, or {@code phases.grpo.steps} to select a list item by
+ * {@code name}.
  *
- * @param steps names and positions ({@code [1]}), outermost first
+ * @param steps names and indices ({@code [1]}), outermost first
  */
 record YamlPath(List<String> steps) {
     private static final Pattern STEP = Pattern.compile("\\[\\d{1,6}]|[^.\\[\\]=\\s]+");
     private static final Pattern PATH = Pattern.compile("[^.\\[\\]=\\s]+(\\[\\d{1,6}]|\\.[^.\\[\\]=\\s]+)*");
 
-    /** The path that a text spells; empty if it spells none. */
+    /** Parses a path; empty if the syntax is invalid. */
     static Optional<YamlPath> parse(String text) {
         if (!PATH.matcher(text).matches()) {
             return Optional.empty();
@@ -27,12 +28,11 @@ record YamlPath(List<String> steps) {
         return Optional.of(new YamlPath(List.copyOf(steps)));
     }
 
-    /** The last step. */
     String last() {
         return steps.get(steps.size() - 1);
     }
 
-    /** The value at the end of the path, if it is there. */
+    /** Returns the value at this path, if it exists. */
     Optional<YamlNode> in(YamlNode root) {
         Optional<YamlNode> node = Optional.of(root);
         for (String step : steps) {
@@ -41,7 +41,7 @@ record YamlPath(List<String> steps) {
         return node;
     }
 
-    /** The innermost value on the path that is there; the root if none is. */
+    /** Returns the deepest existing value on this path, which may be the root. */
     YamlNode deepest(YamlNode root) {
         YamlNode node = root;
         for (String step : steps) {
@@ -54,7 +54,7 @@ record YamlPath(List<String> steps) {
         return node;
     }
 
-    /** What lies one step below a value. */
+    /** Returns the map value or list item that a path step selects. */
     static Optional<YamlNode> child(YamlNode node, String step) {
         if (node instanceof YamlNode.Mapping mapping) {
             return Optional.ofNullable(mapping.values().get(step));
@@ -64,7 +64,7 @@ record YamlPath(List<String> steps) {
                 : Optional.empty();
     }
 
-    /** The place in a list that a step means, by number or by name. */
+    /** Resolves a path step, an index or a name, to a list index. */
     static Optional<Integer> position(YamlNode.Items list, String step) {
         if (step.startsWith("[")) {
             int position = Integer.parseInt(step.substring(1, step.length() - 1));
@@ -74,7 +74,7 @@ record YamlPath(List<String> steps) {
         return position < 0 ? Optional.empty() : Optional.of(position);
     }
 
-    /** What lies below a value, as steps: keys of a map, names (positions where there is none) of a list. */
+    /** Returns the path steps to a node's children: map keys, or list item names (indices for unnamed items). */
     static List<String> children(YamlNode node) {
         if (node instanceof YamlNode.Mapping mapping) {
             return List.copyOf(mapping.values().keySet());

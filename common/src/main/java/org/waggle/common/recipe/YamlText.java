@@ -15,23 +15,23 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** YAML as recipes use it: what stands without quotes has no type of its own, since the record says what it must be. */
+/** Reads and writes recipe YAML. Unquoted scalars have no implicit type, because the target record defines it. */
 final class YamlText {
     private static final Resolver STANDARD = new Resolver();
 
     private YamlText() {}
 
-    /** Maps, lists and {@link YamlNode.Scalar}s in block style. */
+    /** Formats maps, lists and {@link YamlNode.Scalar}s in block style. */
     static String of(Object value) {
         return yaml().dump(value);
     }
 
-    /** A tree as it was read, in the same style. */
+    /** Formats a parsed tree in block style, keeping its key order. */
     static String of(YamlNode node) {
         return of(values(node, LinkedHashMap::new));
     }
 
-    /** The same for trees that differ in the order of their keys only. */
+    /** Formats a tree with sorted keys, so that key order does not affect the result. */
     static String sorted(YamlNode node) {
         return of(values(node, TreeMap::new));
     }
@@ -47,13 +47,13 @@ final class YamlText {
                 : node;
     }
 
-    /** True if the text must be quoted, so that we and others read it as text. */
+    /** Returns whether the text needs quotes for Waggle and other YAML parsers to read it as a string. */
     static boolean needsQuotes(String text) {
         return ScalarReader.needsQuotes(text)
                 || !STANDARD.resolve(NodeId.scalar, text, true).equals(Tag.STR);
     }
 
-    /** A reader and writer of such YAML; not to be shared by threads. */
+    /** Returns a new parser and emitter, which is not thread-safe. */
     static Yaml yaml() {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(FlowStyle.BLOCK);

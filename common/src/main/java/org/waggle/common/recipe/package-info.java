@@ -1,4 +1,4 @@
-/** The recipe: one strict YAML file as records, read once. */
+/** The recipe: one YAML file, parsed strictly and once into records. */
 @NullMarked
 package org.waggle.common.recipe;
 

@@ -5,34 +5,33 @@ import org.waggle.common.data.ScoredGroup;
 /** Turns rewards into advantages, token by token. */
 public interface AdvantageEstimator extends StepComponent {
     /**
-     * The advantage of every token of every completion.
+     * Returns the advantage of every token of every completion.
      *
      * @return [completions][tokens], finite
      */
     float[][] estimate(ScoredGroup group);
 
     /**
-     * This estimator with what it needs to know of the whole batch (a batch-wide mean or deviation). Called once for
-     * each node and step, before {@link #estimate}.
+     * Returns this estimator with the batch statistics it needs, such as a mean or standard deviation. Called once per
+     * node and step, before {@link #estimate}.
      *
-     * @param batch what one node has sampled in this step
-     * @param context the step, with a seed of this node's advantages
+     * @param batch one node's rollouts in this step
+     * @param context the step, with a seed for this node's advantages
      */
     default AdvantageEstimator fittedTo(Batch batch, StepContext context) {
         return this;
     }
 
-    /** Whether some tokens that could count don't, by {@link #counted}. */
+    /** Returns whether {@link #counted} masks out additional tokens. */
     default boolean choosesTokens() {
         return false;
     }
 
     /**
-     * Which tokens the loss is made of: the others leave it, its means and its penalties. Asked only of an estimator
-     * that {@link #choosesTokens}.
+     * Returns the loss mask. Masked tokens are excluded from the loss, its means and its penalties. Only called if
+     * {@link #choosesTokens} is true.
      *
-     * @return [completions][tokens]; a token that {@link org.waggle.common.data.TokenTrace#trained} leaves out stays
-     *     out
+     * @return [completions][tokens]; a token masked by {@link org.waggle.common.data.TokenTrace#trained} stays masked
      */
     default boolean[][] counted(ScoredGroup group) {
         return group.group().completions().stream()
@@ -41,15 +40,15 @@ public interface AdvantageEstimator extends StepComponent {
     }
 
     /**
-     * Whether it reads {@link org.waggle.common.data.TokenTrace#values}, so that the policy must have a critic: an
-     * objective that trains one.
+     * Returns whether it reads {@link org.waggle.common.data.TokenTrace#values}, which requires an objective that
+     * trains a critic.
      */
     default boolean usesCritic() {
         return false;
     }
 
     /**
-     * What the critic should have said before each token. Asked only of an estimator that {@link #usesCritic}.
+     * Returns the critic's value target before each token. Only called if {@link #usesCritic} is true.
      *
      * @return [completions][tokens], finite
      */
@@ -70,7 +69,7 @@ public interface AdvantageEstimator extends StepComponent {
         return false;
     }
 
-    /** Completions that a group must have for its advantages to mean something; 2 where they are compared. */
+    /** Returns the minimum group size for meaningful advantages; 2 if completions are compared. */
     default int smallestGroup() {
         return 1;
     }

@@ -4,25 +4,26 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.waggle.common.data.GroupSummary;
 
-/** Decides how many completions each problem of a step gets; in one round or in several that look at what was drawn. */
+/** Decides how many completions each problem of a step gets, in one round or adaptively over several. */
 public interface Allocator extends StepComponent {
-    /** Samples to draw for one problem in one round. {@code problem} is its place in the step, from 0. */
+    /**
+     * The number of completions to sample for one problem in one round. {@code problem} is its index in the step, from
+     * 0.
+     */
     record Allotment(int problem, int samples) implements java.io.Serializable {}
 
     /**
-     * What a node draws next. Called for each node by itself, until it returns nothing.
+     * Returns a node's next sampling round. Called separately for each node until the result is empty.
      *
      * @param problems number of problems in the step
-     * @param drawn what this node drew in the rounds before and how it was scored, one list for each round, groups in
-     *     the order of their ids
-     * @param context the step, with a seed of this node and round
-     * @return the next round; empty if the node has enough
+     * @param drawn this node's scored groups so far, one list per round, each ordered by id
+     * @param context the step, with a seed for this node and round
      */
     List<Allotment> next(int problems, List<List<GroupSummary>> drawn, StepContext context);
 
     /**
-     * True if {@link #next} will read {@link org.waggle.common.data.SampleSummary#gradientNorm} of what a round draws:
-     * each costs another pass of the policy over the completion.
+     * Returns whether {@link #next} will read {@link org.waggle.common.data.SampleSummary#gradientNorm} of a round's
+     * completions. Each norm costs another pass of the policy over the completion.
      *
      * @param round rollout round within the step, from 0
      */
@@ -38,7 +39,7 @@ public interface Allocator extends StepComponent {
         return recipes;
     }
 
-    /** The size of every group, where it is known beforehand and the same for all; for checks and plans. */
+    /** Returns the group size if it is fixed and known in advance, for validation and planning. */
     default OptionalInt sizeOfEveryGroup() {
         return OptionalInt.empty();
     }

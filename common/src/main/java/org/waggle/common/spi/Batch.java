@@ -6,37 +6,37 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
 
-/** What one node has sampled in a step, as far as a component on the driver may look at it. */
+/** The driver's view of one node's rollouts in a step. */
 public interface Batch {
-    /** The groups, selected or not, in the order of their ids. */
+    /** Returns all groups, selected or not, ordered by id. */
     List<GroupSummary> groups();
 
     /**
-     * The entropy below which a share of all tokens lies that count, linear between neighbours; entropies are those of
-     * the policy that sampled. Counted where the samples lie, which takes two passes over them.
+     * Returns a linearly interpolated quantile of the sampling policy's entropy over all unmasked tokens. Takes two
+     * passes over the rollouts on the executors.
      *
-     * @param share in [0, 1]
-     * @return NaN if no token counts
+     * @param share the quantile level, in [0, 1]
+     * @return NaN if all tokens are masked
      */
     double entropyQuantile(double share);
 
-    /** A number of each token, [completions][tokens]; asked where the samples lie. Quantiles want them at least 0. */
+    /** A per-token quantity, evaluated on executors. Quantiles require non-negative values. */
     @FunctionalInterface
     interface TokenValues extends Serializable {
-        /** The numbers of a group's tokens. */
+        /** Returns the values for a group, [completions][tokens]. */
         float[][] of(ScoredGroup group);
     }
 
-    /** Mean and spread of a number over the tokens that count, of all completions. Takes a pass over the samples. */
+    /** Returns a quantity's mean and spread over all unmasked tokens. Takes one pass over the rollouts. */
     default Moments tokenMoments(TokenValues values) {
         throw new IllegalStateException("Cannot compute token statistics: this batch has no token data");
     }
 
     /**
-     * The value below which a share of the tokens lies that the step trains on, linear between neighbours. Takes two
-     * passes over the samples, as {@link #entropyQuantile}.
+     * Returns a linearly interpolated quantile over the tokens that the step trains on. Takes two passes over the
+     * rollouts, like {@link #entropyQuantile}.
      *
-     * @param share in [0, 1]
+     * @param share the quantile level, in [0, 1]
      * @return NaN if no token is trained on
      */
     default double trainedQuantile(double share, TokenValues values) {

@@ -5,9 +5,9 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 
-/** A reward that judges each completion by itself. */
+/** A reward that scores each completion independently. */
 public interface CompletionReward extends Reward {
-    /** The score of one completion, finite. */
+    /** Returns a completion's score, which must be finite. */
     double score(Problem problem, Completion completion);
 
     @Override

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.architecture.Architecture;
 
-/** The components that a recipe can name: axis → name → record. */
+/** The components that a recipe can name: extension point (axis) → name → record class. */
 public final class ComponentRegistry {
     private final Map<Class<?>, SortedMap<String, Class<?>>> axes = new ConcurrentHashMap<>();
     private final List<MethodFiles> unread = new ArrayList<>();
@@ -23,7 +23,7 @@ public final class ComponentRegistry {
     private final Set<String> builtInModelTypes = new HashSet<>();
     private boolean isReplaceable;
 
-    /** The components of the given plugins and of all that {@link ServiceLoader} finds. */
+    /** Returns a registry of the given plugins and all that {@link ServiceLoader} finds. */
     public static ComponentRegistry of(Plugin... builtIn) {
         ComponentRegistry registry = new ComponentRegistry();
         for (Plugin plugin : builtIn) {
@@ -56,9 +56,10 @@ public final class ComponentRegistry {
     /**
      * Adds a component.
      *
-     * @param axis interface that it implements
+     * @param axis the extension point that it implements
      * @param name its {@code type} in a recipe, in kebab-case
-     * @throws IllegalStateException if a component of a jar of yours has that name on this axis
+     * @throws IllegalStateException if the extension point already has that name, unless a user's component overrides a
+     *     built-in one
      */
     public <A> ComponentRegistry add(Class<A> axis, String name, Class<? extends A> component) {
         Class<?> taken = axes.computeIfAbsent(axis, key -> new TreeMap<>()).put(name, component);
@@ -76,8 +77,8 @@ public final class ComponentRegistry {
     }
 
     /**
-     * Adds the methods that lie as {@code methods/NAME.yaml} beside a class: what each does, its paper, and its keys.
-     * Also adds the papers that lie as {@code papers/NAME.yaml} beside it.
+     * Adds the resources {@code methods/NAME.yaml} and {@code papers/NAME.yaml} next to a class. A method file holds
+     * the method's description, paper and recipe keys.
      *
      * @param beside a class of the plugin
      */
@@ -87,7 +88,7 @@ public final class ComponentRegistry {
         return this;
     }
 
-    /** The files of all methods, by name; read when they are first asked for, as most commands need none. */
+    /** Returns the contents of all method files, by name. They are read lazily, because most commands need none. */
     public synchronized SortedMap<String, String> methods() {
         unread.forEach(plugin -> methods.putAll(plugin.methods()));
         unread.clear();
@@ -101,17 +102,17 @@ public final class ComponentRegistry {
         return papers;
     }
 
-    /** Which components of other jars took the place of one that comes with Waggle, a sentence each. */
+    /** Returns one message for each built-in component that another jar overrides. */
     public List<String> replaced() {
         return List.copyOf(replaced);
     }
 
-    /** All axes that have a component. */
+    /** Returns all extension points that have a component. */
     public Iterable<Class<?>> axes() {
         return Collections.unmodifiableSet(axes.keySet());
     }
 
-    /** The components of one axis by name, empty if it has none. */
+    /** Returns an extension point's components by name; empty if it has none. */
     public SortedMap<String, Class<?>> components(Class<?> axis) {
         return Collections.unmodifiableSortedMap(axes.getOrDefault(axis, new TreeMap<>()));
     }

@@ -6,13 +6,13 @@ import java.util.SortedMap;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Scores;
 
-/** Makes one reward of several channels: sums, gates, shaping. */
+/** Combines several reward channels into one reward, such as by summing, gating or shaping. */
 public interface Composer extends Component {
     /**
-     * The composed reward of each completion, [completions], finite.
+     * Returns the composed reward of each completion, [completions], finite.
      *
-     * @param channels what each named reward said of the group; a score is 0 unless it {@link Scores#applies}
-     * @param context the step, with a seed of this group's composition
+     * @param channels the group's scores by reward name; a score is 0 unless it {@link Scores#applies}
+     * @param context the step, with a seed for composing this group
      */
     double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context);
 
@@ -27,9 +27,7 @@ public interface Composer extends Component {
         return new double[0];
     }
 
-    /**
-     * Complains about channels that this composer needs and doesn't get, or gets and doesn't use; empty if all is well.
-     */
+    /** Returns an error message about missing or unused channels; empty if they are valid. */
     default String objection(Collection<String> channels) {
         return "";
     }

@@ -4,15 +4,15 @@ import java.util.List;
 import org.waggle.common.data.SamplingSettings;
 
 /**
- * A policy in the middle of decoding: a fixed number of slots, each with a sequence's key-value cache. A sampler says
- * which prompt sits in which slot, steps all live slots at once, forces tokens where it wants, and frees slots.
+ * A policy's decoding state: a fixed number of slots, each with one sequence's KV cache. A sampler assigns prompts to
+ * slots, steps all active slots at once, optionally forces tokens, and frees slots.
  */
 public interface DecodingSession extends AutoCloseable {
     /**
-     * What one step drew; arrays are [live slots], in the order of the slots given.
+     * The result of one decoding step. Arrays are [active slots], in the order given.
      *
-     * @param tokens drawn tokens
-     * @param logpSampled log-probability under the distribution drawn from
+     * @param tokens sampled tokens
+     * @param logpSampled log-probability under the sampling distribution
      * @param logpPolicy log-probability under the untruncated policy
      * @param entropy entropy of the untruncated policy in nats
      */
@@ -53,7 +53,7 @@ public interface DecodingSession extends AutoCloseable {
         }
     }
 
-    /** A computed prompt batch, from which slots are forked. */
+    /** A prefilled batch of prompts, from which slots are forked. */
     interface Prefix extends AutoCloseable {
         @Override
         void close();
@@ -65,16 +65,16 @@ public interface DecodingSession extends AutoCloseable {
     /** True if a token ends a completion. */
     boolean ends(int token);
 
-    /** The text of tokens, special tokens left out. */
+    /** Decodes tokens, skipping special tokens. */
     String text(int[] tokens);
 
     /**
-     * Makes each slot's bits independent of the other slots from now on, on a CPU. Otherwise batches are as large as
-     * possible, which is faster, but their size and their longest sequence can change the rounding.
+     * Makes all later decoding bitwise batch-invariant on a CPU. Otherwise batches are as large as possible, which is
+     * faster, but their size and their longest sequence can change the rounding.
      */
     default void isolate() {}
 
-    /** Computes prompts, each once however many completions will be forked from it. */
+    /** Prefills each prompt once, however many completions will be forked from it. */
     Prefix prefill(List<int[]> prompts);
 
     /** Forks row {@code rows[i]} of a computed prefix into slot {@code slots[i]}. */
@@ -104,7 +104,7 @@ public interface DecodingSession extends AutoCloseable {
     }
 
     /**
-     * Replaces the token that the last step drew for a slot.
+     * Replaces the token that the last step sampled for a slot.
      *
      * @throws IllegalStateException if anything but a fork has happened to the slot since that step
      */
@@ -130,14 +130,14 @@ public interface DecodingSession extends AutoCloseable {
     }
 
     /**
-     * Draws the next token of each live slot and appends it to the slot.
+     * Samples and appends the next token of each active slot.
      *
-     * @param slots the live slots
-     * @param uniforms one uniform draw from [0, 1) for each
+     * @param slots the active slots
+     * @param uniforms one uniform random number in [0, 1) per slot
      */
     Draw step(int[] slots, float[] uniforms, SamplingSettings settings);
 
-    /** As above, with a bias for each slot. Zero shifts give the same bits as none. */
+    /** Samples the next tokens with a logit bias per slot. Zero shifts are bitwise identical to no bias. */
     default Draw step(int[] slots, float[] uniforms, SamplingSettings settings, List<Bias> biases) {
         throw unsupported("biased step");
     }

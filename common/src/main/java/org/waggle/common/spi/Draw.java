@@ -5,33 +5,33 @@ import java.util.List;
 import org.waggle.common.data.GroupSummary;
 
 /**
- * Which of the groups that others offer a node trains on. Groups stay whole, and are always judged by the receiver's
- * own rewards. The receiver looks at offers in a seeded uniform order, without looking at one twice, and stops as soon
- * as it has enough: a rule over what was looked at, such as "varying rewards only", then has the same distribution as a
- * uniform draw from all offers that pass it, but costs by what is drawn.
+ * Chooses which of its peers' groups a swarm node trains on. Groups are never split, and are always scored by the
+ * receiver's own rewards. The receiver examines the offered groups in a seeded uniform order, without replacement, and
+ * stops once it has enough. A filter such as "varying rewards only" thus samples uniformly from all groups that pass
+ * it, at a cost proportional to the number examined.
  */
 public interface Draw extends Component {
     /**
-     * How the groups of a round are shared out.
+     * The split of a round between a node's own groups and its peers'.
      *
-     * @param local groups that a node draws itself, at least 1
-     * @param external groups of others that it wants, at least 0
+     * @param local groups that the node samples itself, at least 1
+     * @param external groups requested from peers, at least 0
      */
     record Shares(int local, int external) implements Serializable {}
 
     /**
-     * A round that is over.
+     * A completed round.
      *
      * @param ownReward mean reward of the node's own completions
-     * @param external groups of others that it wanted
+     * @param external groups requested from peers
      */
     record Round(double ownReward, int external) implements Serializable {}
 
     /**
-     * What is trained on of the groups looked at so far; asked after each, until there are enough.
+     * Returns the examined groups to train on. Called after each group until there are enough.
      *
-     * @param examined groups in the order in which they were looked at, with the receiver's rewards
-     * @param external number of groups wanted
+     * @param examined groups in order of examination, with the receiver's rewards
+     * @param external number of groups requested
      * @return at most {@code external} of them
      */
     List<GroupSummary> taken(List<GroupSummary> examined, int external);
@@ -42,10 +42,10 @@ public interface Draw extends Component {
     }
 
     /**
-     * How this round's groups are shared out.
+     * Returns this round's split between local and external groups.
      *
-     * @param recipe what the recipe says
-     * @param rounds the node's rounds of this phase so far
+     * @param recipe the split set in the recipe
+     * @param rounds the node's earlier rounds in this phase
      */
     default Shares shares(Shares recipe, List<Round> rounds) {
         return recipe;

@@ -12,13 +12,13 @@ import org.waggle.common.data.ScoredGroup;
 
 /** Measures a policy on held-out problems. */
 public interface Evaluator extends Component {
-    /** Number of held-out problems to take, from the first. */
+    /** Returns the number of problems to evaluate, from the start of the held-out set. */
     int problems();
 
-    /** Completions to draw for each problem. */
+    /** Returns the number of completions to sample per problem. */
     int samples();
 
-    /** How to draw them. */
+    /** Returns the sampling settings for evaluation. */
     SamplingSettings sampling();
 
     /** Returns a sampler whose settings are {@link #sampling}, unless completions are sampled plainly. */
@@ -27,26 +27,26 @@ public interface Evaluator extends Component {
     }
 
     /**
-     * What the policy is asked for a held-out problem: the problem as it is, unless an evaluator asks something else.
-     * Rewards and {@link #measure} see what is returned.
+     * Returns the problem to prompt the policy with; by default the held-out problem unchanged. Rewards and
+     * {@link #measure} see the result.
      */
     default Problem asked(Problem problem) {
         return problem;
     }
 
-    /** Names of the metrics that {@link #measure} can have, such as {@code pass@1}. */
+    /** Returns the names of the metrics that {@link #measure} can report, such as {@code pass@1}. */
     SortedSet<String> metrics();
 
     /**
-     * What the completions of one problem say, finite, by the metric's name. Called where the completions are. Means
-     * and standard errors are taken over problems, of each metric over those that have it.
+     * Returns one problem's metrics by name, all finite. Runs in the process that holds the completions. A metric's
+     * mean and standard error are taken over the problems that report it.
      *
-     * @param group completions, at least one, with their {@link ScoredGroup#channels}; no composer has spoken, so its
-     *     rewards are NaN. Those that a reward failed on aren't among them, so there may be fewer than {@link #samples}
+     * @param group at least one completion, with {@link ScoredGroup#channels}; no composer has run, so its rewards are
+     *     NaN. Completions on which a reward failed are omitted, so there may be fewer than {@link #samples}
      */
     SortedMap<String, Double> measure(ScoredGroup group);
 
-    /** Complains about reward channels that this evaluator needs and doesn't get; empty if all is well. */
+    /** Returns an error message about missing reward channels; empty if none is missing. */
     default String objection(Collection<String> channels) {
         return "";
     }

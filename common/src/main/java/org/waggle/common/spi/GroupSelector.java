@@ -4,10 +4,10 @@ import java.util.List;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 
-/** A selector that looks at each group by itself. */
+/** A selector that handles each group independently. */
 @FunctionalInterface
 public interface GroupSelector extends Selector {
-    /** The training items of one group. */
+    /** Selects the training items of one group. */
     List<Pick> select(GroupSummary group);
 
     @Override

@@ -6,20 +6,20 @@ import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.TrainingItem;
 
 /**
- * The loss that an update descends, as plain Java over arrays: it knows no tensors, so finite differences can test it
- * and a user's jar can bring one.
+ * The loss function, in plain Java over arrays. It uses no tensors, so finite differences can test it and a user's jar
+ * can provide one.
  */
 public interface Objective extends Component {
     /**
-     * Loss and derivatives of one item.
+     * Returns the loss and derivatives of one item.
      *
-     * @param item what is trained on, with its weight and label
-     * @param sequences what the models say of each sequence of the item, in its order
-     * @param totals sums over everything that the update trains on, in all lanes
+     * @param item the training item, with its weight and label
+     * @param sequences the model outputs for each of the item's sequences, in order
+     * @param totals sums over the update's whole batch, across all lanes
      */
     ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals);
 
-    /** Values that it reads, so that the model must say as many: a judge in training; 0 for none. */
+    /** Returns the number of value outputs that the model must have, as when training a reward model; 0 for none. */
     default int values() {
         return 0;
     }
@@ -56,29 +56,29 @@ public interface Objective extends Component {
     }
 
     /**
-     * False if it reads nothing but values, so that the model may judge without being able to write. A critic's
-     * objective reads both: the model that writes then also says what it expects.
+     * Returns false if it reads only values, so the model needs no LM head. An objective with a critic reads both
+     * log-probabilities and values from the same model.
      */
     default boolean trainsWriter() {
         return !trainsValueHead();
     }
 
-    /** True if it reads {@link TokenArrays#refLogp}, so that a reference policy must be there. */
+    /** Returns whether it reads {@link TokenArrays#refLogp}, which requires a reference policy. */
     default boolean usesReference() {
         return false;
     }
 
     /**
-     * True if it compares two sequences of an item, the preferred one first, so that items must be pairs; false if it
-     * takes any number of sequences, each by itself.
+     * Returns whether items must be preference pairs, with the chosen sequence first. Otherwise an item may have any
+     * number of independent sequences.
      */
     default boolean comparesPairs() {
         return false;
     }
 
     /**
-     * True if it also looks at what the policy typically says: then items have a third sequence behind their pair, the
-     * first completion of the group. Only phases that learn from groups have one.
+     * Returns whether it also needs a typical sample of the policy. The group's first completion then follows the pair
+     * as a third sequence. Only phases that train on groups provide it.
      */
     default boolean comparesTypical() {
         return false;

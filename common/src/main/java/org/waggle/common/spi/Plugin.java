@@ -10,16 +10,16 @@ import org.waggle.common.architecture.Architecture;
 import org.waggle.common.failure.RunException;
 
 /**
- * What a jar adds to the components that recipes can name. Built-in components are listed by hand; those of other jars
- * are found by {@link java.util.ServiceLoader}.
+ * Adds a jar's components to those that recipes can name. Built-in plugins are listed explicitly; others are found by
+ * {@link java.util.ServiceLoader}.
  */
 public interface Plugin {
-    /** Adds this plugin's components, each with its axis and its name. */
+    /** Registers this plugin's components by extension point and name. */
     void register(ComponentRegistry registry);
 
     /**
-     * Whether components of other jars win over this plugin's where they have the same name, as they do over all that
-     * come with Waggle: a new name of ours never breaks a recipe of yours.
+     * Returns whether other jars may override this plugin's components by name. All built-in components allow this, so
+     * a new built-in name never breaks a user's recipe.
      */
     default boolean isReplaceable() {
         return false;

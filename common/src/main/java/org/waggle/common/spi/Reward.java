@@ -8,9 +8,9 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 
 /**
- * Judges the completions of a group; one channel of the reward. What it throws, a score that is NaN or infinite, or a
- * wrong number of scores stops the run by name, or leaves completions out, as the recipe says; it never counts as 0. A
- * reward that fails on single completions may say so in {@link Scores#remarks}, and isn't asked again about the others.
+ * Scores a group's completions, as one reward channel. An exception, a non-finite score or a wrong number of scores
+ * never counts as 0: depending on the recipe, it stops the run with the reward's name or drops completions. A reward
+ * may report failures on single completions in {@link Scores#remarks}, and is then not called again for the others.
  */
 @FunctionalInterface
 public interface Reward extends Component {
@@ -42,18 +42,18 @@ public interface Reward extends Component {
     }
 
     /**
-     * One finite score for each completion of the group, in their order.
+     * Returns one finite score per completion, in order.
      *
-     * @param context the step, with a seed of this channel and group; a draw for one completion is keyed by its
-     *     {@link org.waggle.common.data.Completion#sample}, as the rounds of a step are scored one by one
+     * @param context the step, with a seed for this channel and group; key per-completion randomness by
+     *     {@link org.waggle.common.data.Completion#sample}, because a step's rounds are scored separately
      */
     Scores score(Group group, StepContext context);
 
     /**
-     * What a problem must bring for this reward to judge it: rows of data without a value there make no problem.
+     * Returns the columns that this reward requires. A dataset row without a value in one of them yields no problem.
      *
-     * @param columns names that the recipe has for rewards, {@code answer} among them
-     * @return some of them, or others, which no problem lacks; all, unless a reward says otherwise
+     * @param columns the columns that the recipe passes to rewards, including {@code answer}
+     * @return the required columns, which need not be among those; by default all of those
      */
     default Set<String> neededColumns(Set<String> columns) {
         return columns;
@@ -81,7 +81,7 @@ public interface Reward extends Component {
         return false;
     }
 
-    /** False if an answer may take longer than engine.component-timeout-seconds: that of a model. */
+    /** Returns false if a call may exceed {@code engine.component-timeout-seconds}, as model inference may. */
     default boolean hasTimeLimit() {
         return true;
     }
@@ -95,8 +95,8 @@ public interface Reward extends Component {
     }
 
     /**
-     * True if the score of a completion doesn't depend on the others of its group. Such a reward is asked again about
-     * each completion alone when it fails, to find the one that it fails on.
+     * Returns whether a completion's score is independent of the rest of its group. If such a reward fails, it is
+     * retried on each completion to isolate the failure.
      */
     default boolean judgesAlone() {
         return false;

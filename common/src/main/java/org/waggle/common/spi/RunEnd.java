@@ -1,11 +1,11 @@
 package org.waggle.common.spi;
 
-/** How a run has ended, for now: all but a finished one may go on later. */
+/** How a run ended. A failed or stopped run can be resumed. */
 public enum RunEnd {
-    /** All steps were made. */
+    /** All steps completed. */
     FINISHED,
-    /** Something went wrong. */
+    /** An error ended the run. */
     FAILED,
-    /** Somebody stopped it. */
+    /** The run was stopped on request. */
     STOPPED
 }

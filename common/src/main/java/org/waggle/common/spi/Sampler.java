@@ -7,16 +7,18 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 
-/** How a rollout is made: plainly, as a tree, by search, with forced prefixes. Drives a {@link DecodingSession}. */
+/**
+ * A generation strategy, such as plain sampling, tree sampling, search or forced prefixes. Drives a
+ * {@link DecodingSession}.
+ */
 public interface Sampler extends Component {
     /**
-     * Completions wanted for one problem.
+     * A request for completions of one problem.
      *
-     * @param problem the problem
      * @param prompt its prompt as token ids
      * @param firstSample index of the first completion
      * @param samples number of completions
-     * @param seed seed of the group; a token's draw is {@code seed.at(sample).at(token)}
+     * @param seed seed of the group; a token is sampled with {@code seed.at(sample).at(token)}
      * @param round rollout round within the step
      */
     record Request(Problem problem, int[] prompt, int firstSample, int samples, Seed seed, int round) {}
@@ -39,9 +41,9 @@ public interface Sampler extends Component {
         int[] followUp(Problem problem, String message);
     }
 
-    /** What a sampler works with. Made by Waggle only, so that it can grow. */
+    /** A sampler's access to requests, policy and rewards. Only Waggle implements it, so methods may be added. */
     interface Rollout {
-        /** What is wanted. */
+        /** Returns the requests to fill. */
         List<Request> requests();
 
         /** The policy, ready to decode; only for a sampler that {@link Sampler#needsDecodingSession}. */
@@ -90,17 +92,17 @@ public interface Sampler extends Component {
         default void spent(int request, String name, double amount) {}
 
         /**
-         * Hands over a finished completion, in any order.
+         * Submits a finished completion, in any order.
          *
          * @param request index of its request
          */
         void finished(int request, Completion completion);
     }
 
-    /** How tokens are drawn. */
+    /** Returns the token sampling settings. */
     SamplingSettings settings();
 
-    /** Makes the completions that a rollout asks for. */
+    /** Generates the completions that a rollout requests. */
     void sample(Rollout rollout);
 
     /** Returns false if it uses only {@link Rollout#generator}, so that it also works with inference servers. */

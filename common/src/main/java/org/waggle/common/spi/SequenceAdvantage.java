@@ -5,7 +5,7 @@ import org.waggle.common.data.ScoredGroup;
 
 /** An estimator that gives every token of a completion the same advantage. */
 public interface SequenceAdvantage extends AdvantageEstimator {
-    /** The advantage of each completion from the rewards of its group; both [completions]. */
+    /** Computes each completion's advantage from the group's rewards; both are [completions]. */
     double[] advantages(double[] rewards);
 
     @Override

@@ -6,16 +6,16 @@ import java.util.SortedMap;
 import org.waggle.common.data.GroupSummary;
 
 /**
- * A component that decides once for each node and step, from summaries. It may keep a few numbers from step to step,
- * such as a running mean; they are saved with every checkpoint, and a phase begins without any.
+ * A component that runs once per node and step, on group summaries. It may carry a few numbers between steps, such as a
+ * running mean. This state is checkpointed, and is empty at the start of a phase.
  */
 public interface StepComponent extends Component {
     /**
-     * What the component finds in {@link StepContext#state} at the next step.
+     * Returns the {@link StepContext#state} for the next step.
      *
-     * @param batch the groups of the node in this step, in the order of their ids
-     * @param context the step, with what was kept of those before
-     * @return finite numbers by name; none unless a component says otherwise
+     * @param batch the node's groups in this step, ordered by id
+     * @param context the step, with the current state
+     * @return finite numbers by name; empty by default
      */
     default SortedMap<String, Double> stateAfter(List<GroupSummary> batch, StepContext context) {
         return Collections.emptySortedMap();

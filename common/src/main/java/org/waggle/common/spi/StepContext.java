@@ -8,15 +8,15 @@ import java.util.TreeMap;
 import org.waggle.common.data.Seed;
 
 /**
- * When a component is asked, and what it may draw from. Made by Waggle only, so that it can grow.
+ * The step, seed and state passed to a component. Only Waggle creates it, so fields may be added.
  *
- * @param step step within the phase, from 1 to {@code steps}; 1 in an evaluation, which judges alike whenever it is
- *     made
+ * @param step step within the phase, from 1 to {@code steps}; 1 in an evaluation, so that its scores do not depend on
+ *     the step
  * @param steps number of steps of the phase; 1 in an evaluation
- * @param seed seed of this call alone: it differs between steps, nodes, groups, channels and kinds of component, and is
- *     the same again if the call is repeated
- * @param optionalColumns {@link Task#optionalColumns} of the problems that a reward judges; empty for other components
- * @param state what a {@link StepComponent} kept of the phase's steps before, for this node; empty for others
+ * @param seed unique to this call: it differs between steps, nodes, groups, channels and kinds of component, and is the
+ *     same on a retry
+ * @param optionalColumns {@link Task#optionalColumns} of the problems that a reward scores; empty for other components
+ * @param state a {@link StepComponent}'s state from the phase's earlier steps on this node; empty for other components
  */
 public record StepContext(int step, int steps, Seed seed, Set<String> optionalColumns, SortedMap<String, Double> state)
         implements Serializable {
@@ -26,44 +26,42 @@ public record StepContext(int step, int steps, Seed seed, Set<String> optionalCo
         state = Collections.unmodifiableSortedMap(new TreeMap<>(state));
     }
 
-    /** A step of a component that keeps nothing. */
+    /** Creates a context without state. */
     public StepContext(int step, int steps, Seed seed, Set<String> optionalColumns) {
         this(step, steps, seed, optionalColumns, Collections.emptySortedMap());
     }
 
-    /** A step of problems that all bring the same values. */
+    /** Creates a context without state or optional columns. */
     public StepContext(int step, int steps, Seed seed) {
         this(step, steps, seed, Set.of());
     }
 
-    /** A single step, as evaluations see it. */
+    /** Returns the context of an evaluation: step 1 of 1. */
     public static StepContext single(Seed seed) {
         return new StepContext(1, 1, seed);
     }
 
-    /** Share of the phase that is over when the step begins, in [0, 1). */
+    /** Returns the fraction of the phase completed before this step, in [0, 1). */
     public double progress() {
         return (step - 1.0) / steps;
     }
 
-    /**
-     * A number that changes evenly over the phase: {@code first} when it begins, near {@code last} in its last step.
-     */
+    /** Interpolates linearly over the phase: {@code first} in its first step, near {@code last} in its last. */
     public double between(double first, double last) {
         return first + progress() * (last - first);
     }
 
-    /** The same step with another seed. */
+    /** Returns a copy with another seed. */
     public StepContext with(Seed other) {
         return new StepContext(step, steps, other, optionalColumns, state);
     }
 
-    /** The same step with problems that may bring values of some names. */
+    /** Returns a copy with other optional columns. */
     public StepContext with(Set<String> others) {
         return new StepContext(step, steps, seed, others, state);
     }
 
-    /** The same step with what a component kept of those before. */
+    /** Returns a copy with another component state. */
     public StepContext with(SortedMap<String, Double> kept) {
         return new StepContext(step, steps, seed, optionalColumns, kept);
     }

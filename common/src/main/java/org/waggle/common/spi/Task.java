@@ -9,23 +9,26 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.Verdict;
 
-/** Where problems come from. A problem is a function of seed, split and index, so that executors make their own. */
+/**
+ * A dataset or problem generator. A problem is a pure function of seed, split and index, so executors can create it
+ * locally.
+ */
 public interface Task extends Component {
-    /** Number of problems of a split, at least 1 for training; {@link Long#MAX_VALUE} if they never end. */
+    /** Returns the number of problems in a split, at least 1 for training; {@link Long#MAX_VALUE} if unbounded. */
     long size(Split split);
 
     /**
-     * The problem at an index. No problem of one split is in the other, whatever the seed.
+     * Returns the problem at an index. The splits are disjoint for every seed.
      *
      * @param seed seed of the run; the held-out split is the same for every seed
-     * @param index from 0; held-out problems end at {@link #size} - 1, training problems come again after as many, in
-     *     another order
+     * @param index from 0; held-out problems end at {@link #size} - 1, while training problems then repeat in a new
+     *     order
      */
     Problem problem(Seed seed, Split split, long index);
 
     /**
-     * Names of values that a problem may bring, in {@link Problem#extra} or as its answer, and another may lack.
-     * Rewards that are called with a list for each name get nothing there, instead of missing the name.
+     * Returns the columns that some problems may lack, in {@link Problem#extra} or as the answer. A reward that takes
+     * one list per column then gets empty entries instead of a missing argument.
      */
     default Set<String> optionalColumns() {
         return Set.of();
@@ -37,9 +40,9 @@ public interface Task extends Component {
     }
 
     /**
-     * A completion for supervised training: one that solves the problem, or what an imperfect teacher would say.
+     * Returns a completion for SFT: a correct solution, or the output of an imperfect teacher.
      *
-     * @param seed seed of this demonstration; the same problem may be demonstrated again with another
+     * @param seed seed of this demonstration; the same problem may recur with another
      */
     default String demonstration(Problem problem, Seed seed) {
         return problem.answer();
@@ -51,9 +54,10 @@ public interface Task extends Component {
     }
 
     /**
-     * A right or a wrong reply for training a judge; asked only of a task that {@link #hasLabels}.
+     * Returns a completion labelled correct or incorrect, for training a reward model. Only called if
+     * {@link #hasLabels} is true.
      *
-     * @param seed seed of this reply; the same problem may be shown again with another
+     * @param seed seed of this completion; the same problem may recur with another
      */
     default LabelledReply labelledReply(Problem problem, Seed seed) {
         throw new IllegalStateException(
@@ -61,9 +65,9 @@ public interface Task extends Component {
     }
 
     /**
-     * Whether a problem is one of this task's, with the right answer: what a peer of a swarm says to have from the same
-     * task. It must not trust any part of it, takes time and memory within bounds of the task's own, and throws
-     * nothing, whatever the problem holds.
+     * Verifies that a problem from a swarm peer belongs to this task and has the correct answer. The problem is
+     * untrusted: whatever it contains, this method must not throw, and must stay within the task's own time and memory
+     * bounds.
      */
     default Verdict verdict(Problem problem) {
         return new Verdict.Refused(Rejection.UNVERIFIABLE, "the task cannot verify problems");
@@ -75,9 +79,9 @@ public interface Task extends Component {
     }
 
     /**
-     * A better and a worse completion for training on pairs; asked only of a task that {@link #hasPreferences}.
+     * Returns a chosen and a rejected completion. Only called if {@link #hasPreferences} is true.
      *
-     * @param seed seed of this pair; the same problem may be shown again with another
+     * @param seed seed of this pair; the same problem may recur with another
      */
     default Preference preference(Problem problem, Seed seed) {
         throw new IllegalStateException(

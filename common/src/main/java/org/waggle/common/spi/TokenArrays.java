@@ -3,17 +3,17 @@ package org.waggle.common.spi;
 import org.waggle.common.data.ValueTargets;
 
 /**
- * What an objective knows of one sequence; all arrays are [tokens] of its completion.
+ * An objective's inputs for one sequence. Arrays are [tokens] of its completion.
  *
  * @param logp log-probability under the policy being trained, at the sampling temperature
  * @param oldLogp log-probability under the policy that sampled it
- * @param refLogp log-probability under the reference policy; {@code logp}'s values where there is none
+ * @param refLogp log-probability under the reference policy; equal to {@code logp} without one
  * @param entropy entropy in nats of the policy being trained
  * @param advantage advantage of each token
- * @param trained true where the token counts
- * @param values what the model being trained says of the text, [values][tokens + 1]: before each token, and behind the
- *     last; [0][] where the objective asks for none
- * @param critic what a critic learns of the sequence; {@link ValueTargets#NONE} without one
+ * @param trained the loss mask; true for tokens to train on
+ * @param values the trained model's value outputs before each token and after the last, [values][tokens + 1]; [0][] if
+ *     the objective needs none
+ * @param critic the critic's targets; {@link ValueTargets#NONE} without a critic
  */
 public record TokenArrays(
         float[] logp,
@@ -24,13 +24,13 @@ public record TokenArrays(
         boolean[] trained,
         float[][] values,
         ValueTargets critic) {
-    /** A sequence of which no value is said. */
+    /** Creates a sequence without value outputs. */
     public TokenArrays(
             float[] logp, float[] oldLogp, float[] refLogp, float[] entropy, float[] advantage, boolean[] trained) {
         this(logp, oldLogp, refLogp, entropy, advantage, trained, new float[0][]);
     }
 
-    /** A sequence that is judged, and of which no critic learns. */
+    /** Creates a sequence with value outputs but no critic targets. */
     public TokenArrays(
             float[] logp,
             float[] oldLogp,
@@ -42,12 +42,12 @@ public record TokenArrays(
         this(logp, oldLogp, refLogp, entropy, advantage, trained, values, ValueTargets.NONE);
     }
 
-    /** Number of tokens, counted or not. */
+    /** Returns the number of tokens, including masked ones. */
     public int length() {
         return logp.length;
     }
 
-    /** Number of tokens that count. */
+    /** Returns the number of unmasked tokens. */
     public int trainedTokens() {
         int count = 0;
         for (boolean token : trained) {

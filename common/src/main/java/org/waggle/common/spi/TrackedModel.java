@@ -4,10 +4,9 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * A model in Hugging Face layout; of several nodes the models of all.
+ * A model in Hugging Face layout, or in a swarm the models of all nodes.
  *
- * @param step the step that it was saved after
- * @param files its files
+ * @param step the step after which it was saved
  */
 public record TrackedModel(int step, List<File> files) {
     /** Copies the list. */
@@ -15,20 +14,20 @@ public record TrackedModel(int step, List<File> files) {
         files = List.copyOf(files);
     }
 
-    /** Length of all files together. */
+    /** Returns the total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(File::bytes).sum();
     }
 
     /** A file of a model. */
     public interface File {
-        /** Its path, the name of the model first: {@code policy/model.safetensors}. */
+        /** Returns the path, which starts with the model's name: {@code policy/model.safetensors}. */
         String path();
 
-        /** Its length. */
+        /** Returns the file size. */
         long bytes();
 
-        /** Reads it from its beginning; the caller closes the stream. */
+        /** Opens the file; the caller closes the stream. */
         InputStream open();
     }
 }

@@ -8,11 +8,11 @@ import java.util.TreeMap;
  * A run as trackers see it.
  *
  * @param recipe name of its recipe
- * @param name name of its folder, which tells runs of a recipe apart
- * @param given last step that was given to the tracker before, 0 for none. What it has of later ones is void: they are
- *     made again. Earlier ones may be given again, as it may have missed some
- * @param parameters every key of the complete recipe with its value, such as {@code phases.grpo.steps}; without secrets
- * @param files what the tracker keeps with the run
+ * @param name name of its folder, which distinguishes runs of one recipe
+ * @param given last step previously sent to the tracker, 0 for none. Data of later steps is stale, because they will be
+ *     rerun. Earlier steps may be resent in case the tracker missed them
+ * @param parameters the resolved recipe's values by key, such as {@code phases.grpo.steps}; without secrets
+ * @param files the tracker's files in the run folder
  */
 public record TrackedRun(
         String recipe, String name, int given, SortedMap<String, String> parameters, TrackerFiles files) {

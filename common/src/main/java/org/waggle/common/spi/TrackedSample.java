@@ -6,13 +6,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A completion for people.
+ * A sample completion for display.
  *
- * @param prompt what the policy was given
- * @param completion what it wrote
- * @param answer what was expected; empty if the problem has none
- * @param reward what its channels make together
- * @param rewards what each channel gave, by name
+ * @param answer the ground truth; empty if the problem has none
+ * @param reward the composed reward
+ * @param rewards each channel's score, by name
  */
 public record TrackedSample(
         String prompt, String completion, String answer, double reward, SortedMap<String, Double> rewards) {
@@ -21,7 +19,7 @@ public record TrackedSample(
         rewards = Collections.unmodifiableSortedMap(new TreeMap<>(rewards));
     }
 
-    /** What each channel gave, in a line: {@code correct 1.0, short 0.5}. */
+    /** Formats the channels' scores on one line: {@code correct 1.0, short 0.5}. */
     public String channels() {
         return rewards.entrySet().stream()
                 .map(channel -> channel.getKey() + " " + channel.getValue())

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What was measured in a step.
+ * The metrics of one step.
  *
  * @param number counted over all phases, from 1
- * @param ended when it ended; of a step from before a resume about when
- * @param numbers by their names in {@code metrics.jsonl}; may be NaN or infinite
+ * @param ended end time; approximate for steps before a resume
+ * @param numbers metrics by their names in {@code metrics.jsonl}; may be NaN or infinite
  */
 public record TrackedStep(int number, Instant ended, Map<String, Double> numbers) {
     /** Copies the numbers, in their order. */

@@ -1,15 +1,15 @@
 package org.waggle.common.spi;
 
 /**
- * Shows runs somewhere else while they go on, such as on a server for experiments.
+ * Logs a run's progress to an external system, such as an experiment tracking server.
  *
- * <p>It is asked on the driver alone, from a thread of its own: it may wait for others, each time for a bounded while,
- * and nothing that it throws harms the run. What a {@link org.waggle.common.failure.RunException} of kind
- * {@link org.waggle.common.failure.FailureKind#INPUT} refuses is told and left out; after any other failure the session
- * is closed, and the same is given to a new one, again and again until the run has ended.
+ * <p>It is called only on the driver, from its own thread. It may block for a bounded time, and its exceptions never
+ * fail the run. Data rejected with a {@link org.waggle.common.failure.RunException} of kind
+ * {@link org.waggle.common.failure.FailureKind#INPUT} is reported and skipped. After any other failure the session is
+ * closed and the data is retried in a new one, until the run ends.
  */
 public interface Tracker extends Component {
-    /** What messages call it, with where it is: {@code MLflow at http://localhost:5000}. */
+    /** Returns its name and location for messages: {@code MLflow at http://localhost:5000}. */
     String title();
 
     /**
@@ -18,6 +18,6 @@ public interface Tracker extends Component {
      */
     default void checkSetup() {}
 
-    /** Begins to show a run, or goes on with one that it has shown before. */
+    /** Starts or resumes tracking a run. */
     TrackingSession open(TrackedRun run);
 }

@@ -8,19 +8,19 @@ import java.util.Optional;
 import org.waggle.common.failure.RunException;
 
 /**
- * Files in the folder of a run, on whatever file system that is. Paths are relative to it, and begin with the tracker's
- * own name: {@code tensorboard/events}.
+ * Files in a run folder, on any file system. Paths are relative to the folder, and start with the tracker's name:
+ * {@code tensorboard/events}.
  */
 public interface TrackerFiles {
-    /** A small file; nothing if there is none. */
+    /** Reads a small file; empty if it does not exist. */
     Optional<String> read(String path);
 
-    /** Writes a small file whole or not at all, in place of one of that name. */
+    /** Atomically creates or replaces a small file. */
     void write(String path, String text);
 
     /**
-     * A new file, in place of one of that name, that others can read while it grows: what was written before
-     * {@link OutputStream#flush} is there after it.
+     * Creates or replaces a file that others can read while it grows. {@link OutputStream#flush} makes written bytes
+     * visible.
      */
     OutputStream create(String path);
 

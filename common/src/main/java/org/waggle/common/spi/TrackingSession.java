@@ -3,27 +3,27 @@ package org.waggle.common.spi;
 import java.util.List;
 
 /**
- * A tracker at work on a run, from one thread. What it is given it may have already, from before a resume or a failure:
- * it then leaves that out.
+ * A tracker's session for one run, used by one thread. Data may be resent after a resume or a failure, and the session
+ * must skip what it has already logged.
  */
 public interface TrackingSession extends AutoCloseable {
-    /** Shows steps, at least one, rising: all that have ended since it was last free. */
+    /** Logs all steps that ended since the previous call: at least one, in ascending order. */
     void steps(List<TrackedStep> steps);
 
     /**
-     * Shows a few completions of a step; not every step's are given.
+     * Logs a few of a step's completions. Not called for every step.
      *
      * @param samples at least one
      */
     default void samples(int step, List<TrackedSample> samples) {}
 
-    /** Takes the model that the run has ended with. */
+    /** Receives the run's final model. */
     default void model(TrackedModel model) {}
 
-    /** Notes how the run has ended; nothing follows. */
+    /** Records how the run ended. No more data follows. */
     default void end(RunEnd end) {}
 
-    /** Lets go of what it holds; also after a failure. */
+    /** Releases resources. Also called after a failure. */
     @Override
     default void close() {}
 }

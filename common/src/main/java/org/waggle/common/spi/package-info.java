@@ -1,4 +1,4 @@
-/** The axes on which a run can be varied: one interface each; a component is a record that is setting and algorithm. */
+/** The extension points, one interface each. A component is a record that holds both settings and algorithm. */
 @NullMarked
 package org.waggle.common.spi;
 

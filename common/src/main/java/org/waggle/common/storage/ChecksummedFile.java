@@ -3,10 +3,9 @@ package org.waggle.common.storage;
 import java.io.Serializable;
 
 /**
- * A file with what tells whether it is whole, such as one of a checkpoint.
+ * The size and checksum that verify a file, such as a checkpoint shard.
  *
- * @param path where it lies within the folder that it belongs to, with {@code /}
- * @param bytes its length
- * @param sha256 its SHA-256, 64 hexadecimal digits in lower case
+ * @param path relative to the owning folder, separated by {@code /}
+ * @param sha256 64 lowercase hexadecimal digits
  */
 public record ChecksummedFile(String path, long bytes, String sha256) implements Serializable {}

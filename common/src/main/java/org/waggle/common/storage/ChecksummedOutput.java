@@ -10,9 +10,9 @@ import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.Path;
 
 /**
- * A file being written, such as one of a checkpoint; counts and hashes what goes through. It appears when it is
- * finished. Several writers of one file do each other no harm: a task may run twice, and the copy that is given up must
- * not take away what the other has written.
+ * Writes a file, such as a checkpoint shard, while counting and hashing its bytes. The file becomes visible when
+ * finished. Concurrent writers of one file are safe: a task may run twice, and the abandoned attempt must not delete
+ * the other's output.
  */
 public final class ChecksummedOutput implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -35,10 +35,9 @@ public final class ChecksummedOutput implements Closeable {
     }
 
     /**
-     * Begins a file, in place of one of that name.
+     * Starts a file that will replace any existing one.
      *
-     * @param folder what it belongs to
-     * @param name path within it, with {@code /}
+     * @param name path relative to {@code folder}, separated by {@code /}
      */
     public static ChecksummedOutput create(Storage storage, Path folder, String name) {
         return new ChecksummedOutput(storage, new Path(folder, name), name);
@@ -73,7 +72,7 @@ public final class ChecksummedOutput implements Closeable {
         return bytes;
     }
 
-    /** Closes the file for good and says what is in it. */
+    /** Commits the file and returns its size and checksum. */
     public ChecksummedFile finish() {
         Storage.writing(path, () -> {
             out.hsync();
@@ -96,7 +95,7 @@ public final class ChecksummedOutput implements Closeable {
         }
     }
 
-    /** What files are hashed with. */
+    /** Returns a new SHA-256 digest. */
     public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");

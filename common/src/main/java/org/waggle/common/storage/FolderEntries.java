@@ -16,7 +16,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
 
-/** The first entries of a folder, however many it has: one after the other, where Hadoop's listing has all at once. */
+/** Lists a bounded number of a folder's entries by streaming them; Hadoop's listing loads all at once. */
 final class FolderEntries {
     private FolderEntries() {}
 
@@ -32,20 +32,20 @@ final class FolderEntries {
                 }
             }
         } catch (FileNotFoundException | NoSuchFileException e) {
-            // There is none, or it has just been deleted.
+            // The folder does not exist, or was just deleted.
         }
         found.sort(Comparator.comparing(status -> status.getPath().getName()));
         return found;
     }
 
-    /** Hadoop's iterator of local folders is a listing of all of it. */
+    /** Uses NIO, because Hadoop's iterator loads a local folder's entire listing. */
     private static void addLocal(RawLocalFileSystem files, Path folder, int most, List<FileStatus> found)
             throws IOException {
         try (DirectoryStream<java.nio.file.Path> entries =
                 Files.newDirectoryStream(files.pathToFile(folder).toPath())) {
             Iterator<java.nio.file.Path> each = entries.iterator();
             while (found.size() < most && each.hasNext()) {
-                // Made of parts, as a name may look like a URI.
+                // This constructor does not parse the name, which may look like a URI.
                 Path name = new Path(null, null, each.next().getFileName().toString());
                 addExisting(files, new Path(folder, name), found);
             }
@@ -58,7 +58,7 @@ final class FolderEntries {
         try {
             found.add(files.getFileStatus(path));
         } catch (FileNotFoundException e) {
-            // Deleted since, or a link to nowhere.
+            // Deleted meanwhile, or a dangling link.
         }
     }
 }

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.RunException;
 
 /**
- * A file that others read while it grows: what was written is there after each {@link #flush}. Where files can't be
- * appended to (object stores, erasure-coded folders of HDFS), each puts it anew.
+ * A file that others read while it grows; {@link #flush} makes written bytes visible. Where appending is unsupported
+ * (object stores, erasure-coded HDFS folders), each flush rewrites the file.
  *
  * <p>Every failure is a {@link RunException} that names the path.
  */
@@ -27,9 +27,9 @@ public final class GrowingFile extends OutputStream {
     private @Nullable FSDataOutputStream out;
 
     /**
-     * Begins a file, in place of one of that name.
+     * Creates or replaces a file.
      *
-     * @param beginning its first bytes, which are there at once
+     * @param beginning initial content, visible immediately
      */
     public GrowingFile(Storage storage, Path path, byte[] beginning) {
         this.storage = storage;
@@ -41,7 +41,7 @@ public final class GrowingFile extends OutputStream {
         }
     }
 
-    /** Nothing if it can't be: a file system that can may still refuse it for some of its files. */
+    /** Opens a file for appending, or returns null. Even a file system that supports it may refuse some files. */
     private static @Nullable FSDataOutputStream appended(FileSystem files, Path path) {
         if (Storage.reading(path, () -> files.hasPathCapability(path, CommonPathCapabilities.FS_APPEND))) {
             try {
@@ -78,7 +78,7 @@ public final class GrowingFile extends OutputStream {
         });
     }
 
-    /** Leaves out what wasn't flushed. */
+    /** Closes the file, discarding unflushed bytes. */
     @Override
     public void close() {
         FSDataOutputStream stream = out;

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The one way in which files of a run are written as JSON: snake case, nothing missing. */
+/** Reads and writes the JSON of run files. Keys are in snake case, and all fields are required. */
 public final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -19,12 +19,12 @@ public final class Json {
 
     private Json() {}
 
-    /** A value as a tree, for a part of another. */
+    /** Converts a value to a tree, for embedding in another. */
     public static JsonNode tree(Object value) {
         return MAPPER.valueToTree(value);
     }
 
-    /** A value on one line. */
+    /** Serializes a value on one line. */
     public static String line(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
@@ -33,7 +33,7 @@ public final class Json {
         }
     }
 
-    /** A value as a person reads it, over several lines. */
+    /** Pretty-prints a value in UTF-8. */
     public static byte[] page(Object value) {
         try {
             return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(value);
@@ -42,12 +42,12 @@ public final class Json {
         }
     }
 
-    /** Any JSON in UTF-8, and nothing after it. */
+    /** Parses UTF-8 JSON, rejecting trailing tokens. */
     public static JsonNode parse(byte[] text) throws IOException {
         return MAPPER.readTree(text);
     }
 
-    /** Any JSON, and nothing after it. */
+    /** Parses JSON, rejecting trailing tokens. */
     public static JsonNode parse(String text) throws JsonProcessingException {
         return MAPPER.readTree(text);
     }
@@ -57,7 +57,7 @@ public final class Json {
         return StreamSupport.stream(node.spliterator(), false);
     }
 
-    /** The record that a node is, with all of its keys. */
+    /** Converts a node to a record, all of whose fields are required. */
     public static <T> T as(JsonNode node, Class<T> type) throws JsonProcessingException {
         return MAPPER.treeToValue(node, type);
     }

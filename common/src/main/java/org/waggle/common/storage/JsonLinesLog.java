@@ -9,8 +9,8 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * A file of JSON objects, one a line, that grows while a run goes on. Each line can be read by others as soon as
- * {@link #append} returns; see {@link GrowingFile}.
+ * An append-only JSON Lines file. Each line is visible to readers once {@link #append} returns; see
+ * {@link GrowingFile}.
  */
 public final class JsonLinesLog implements Closeable {
     private static final String STEP = "step";
@@ -21,23 +21,23 @@ public final class JsonLinesLog implements Closeable {
         this.file = file;
     }
 
-    /** Begins a log, in place of one of that name. */
+    /** Creates an empty log, replacing any existing one. */
     public static JsonLinesLog create(Storage storage, Path path) {
         return open(storage, path, List.of());
     }
 
     /**
-     * Goes on with a log after the lines up to a step; it is rewritten whole, so what a killed writer has left open or
-     * unfinished does no harm.
+     * Reopens a log, truncated after a step. The file is rewritten, so a killed writer's open stream or partial line is
+     * harmless.
      *
-     * @param step the last step that is kept; lines without a step are kept
+     * @param step the last step to keep; lines without a step are kept
      */
     public static JsonLinesLog resume(Storage storage, Path path, int step) {
         cutAfter(storage, path, step);
         return open(storage, path, lines(storage, path));
     }
 
-    /** Drops the lines of later steps, and what is unfinished; nothing happens if there is no such file. */
+    /** Drops the lines of later steps and any partial line. Does nothing if the file is missing. */
     public static void cutAfter(Storage storage, Path path, int step) {
         if (storage.exists(path)) {
             StringBuilder kept = new StringBuilder();
@@ -49,10 +49,10 @@ public final class JsonLinesLog implements Closeable {
     }
 
     /**
-     * The finished lines of a log, none if there is no such file. What follows the last line break is left out: it is
-     * being written, or a kill has torn it.
+     * Returns a log's complete lines; none if the file is missing. Text after the last line break is ignored, because
+     * its writer is still active or was killed.
      *
-     * @throws RunException if a finished line is not JSON; it names the line
+     * @throws RunException with the line number, if a complete line is not a JSON object
      */
     public static List<String> lines(Storage storage, Path path) {
         if (!storage.exists(path)) {

@@ -8,8 +8,8 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 
 /**
- * Hadoop's local file system without child processes: where Hadoop's native library is missing, as in Spark's
- * distribution, it runs {@code chmod} for every file that it makes. Hadoop opens it by name.
+ * A local file system that starts no child processes. Hadoop's runs {@code chmod} for every new file if its native
+ * library is missing, as in Spark's distribution. Hadoop loads this class by name.
  */
 public final class PlainLocalFileSystem extends RawLocalFileSystem {
     @Override
@@ -23,7 +23,7 @@ public final class PlainLocalFileSystem extends RawLocalFileSystem {
 
     private static void setMode(java.nio.file.Path file, FsPermission permission) throws IOException {
         if (permission.getStickyBit()) {
-            // POSIX permissions of Java have none.
+            // Java's POSIX permissions have no sticky bit.
             Files.setAttribute(file, "unix:mode", (int) permission.toShort());
             return;
         }

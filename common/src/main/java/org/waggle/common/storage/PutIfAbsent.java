@@ -7,7 +7,7 @@ import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/** Writes a small file where an object store itself sees to it that there is none of that name yet. */
+/** Creates a small file with a conditional write, which the object store rejects if the file exists. */
 final class PutIfAbsent {
     /** The path capability and create option. Hadoop has a constant for it only since 3.4.2. */
     static final String OPTION = "fs.option.create.conditional.overwrite";
@@ -15,10 +15,10 @@ final class PutIfAbsent {
     private PutIfAbsent() {}
 
     /**
-     * Of several writers one gets through. Stores have more than one answer for the others: S3 says of a file that was
-     * put in the meantime that it has changed, or that there is a conflict and one should try again.
+     * Creates the file; one of several concurrent writers succeeds. The others get varying errors: S3 reports either a
+     * changed file or a conflict that should be retried.
      *
-     * @throws FileAlreadyExistsException if another was first
+     * @throws FileAlreadyExistsException if another writer was first
      */
     static void put(FileSystem files, Path path, byte[] bytes) throws IOException {
         try {

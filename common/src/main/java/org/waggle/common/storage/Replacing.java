@@ -10,21 +10,21 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 
-/** When a file that is written anew takes the place of the old one. */
+/** How a file system replaces an existing file. */
 enum Replacing {
-    /** When it is renamed, at once. */
+    /** Atomically, by renaming. */
     RENAMED,
-    /** When it is closed, at once: object stores. */
+    /** Atomically, when the stream is closed, as in object stores. */
     CLOSED,
-    /** The old one is emptied first, and others see the new one grow. */
+    /** The old file is truncated first, so readers can see partial content. */
     EMPTIED;
 
     private static final Set<String> RENAMES = Set.of("file", "hdfs", "viewfs", Storage.DRIVER);
 
-    /** Hadoop's specification of output streams allows it, "Consistency and Visibility"; these do it. */
+    /** Schemes that truncate first, as Hadoop's output stream specification allows ("Consistency and Visibility"). */
     private static final Set<String> EMPTIES = Set.of("abfs", "abfss", "wasb", "wasbs", "webhdfs", "swebhdfs");
 
-    /** What a file system does, by the scheme of its URIs; one that isn't known counts as an object store. */
+    /** Returns the behavior for a URI scheme. Unknown schemes count as object stores. */
     static Replacing of(String scheme) {
         if (RENAMES.contains(scheme)) {
             return RENAMED;

@@ -28,9 +28,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * The file systems that Hadoop knows, with the few promises that runs need of them: a small file appears whole or not
- * at all, and one of several writers wins. How depends on the file system, see {@link Replacing}; where that breaks the
- * first promise, {@link #weakness} says so.
+ * Wraps Hadoop file systems with two guarantees: small files are written atomically, and one of several concurrent
+ * writers wins. The mechanism depends on the file system (see {@link Replacing}); {@link #weakness} warns where writes
+ * are not atomic.
  *
  * <p>Every failure is a {@link RunException} that names the path.
  */
@@ -45,19 +45,19 @@ public final class Storage {
     private final Configuration local;
 
     /**
-     * Storage as Hadoop is configured; local files are used plainly, without {@code .crc} files beside them, so that
-     * they can be appended to and other programs see nothing strange.
+     * Creates storage from a Hadoop configuration. Local files get no {@code .crc} files, which would prevent appending
+     * and confuse other programs.
      *
      * @param base Hadoop's settings; copied
      */
     public Storage(Configuration base) {
         configuration = new Configuration(base);
         configuration.setClassLoader(Storage.class.getClassLoader());
-        // A log that is being written would end with the first datanode lost where there is none to take its place.
+        // Otherwise an open log fails when it loses a datanode and no replacement is available.
         configuration.setBoolean(HdfsClientConfigKeys.BlockWrite.ReplaceDatanodeOnFailure.BEST_EFFORT_KEY, true);
         local = new Configuration(configuration);
         local.set("fs.file.impl", PlainLocalFileSystem.class.getName());
-        // Hadoop's cache is keyed without the settings: it would hand out whichever local file system came first.
+        // Hadoop's cache ignores settings, so it would return the first local file system created.
         local.setBoolean("fs.file.impl.disable.cache", true);
     }
 
@@ -67,8 +67,8 @@ public final class Storage {
     }
 
     /**
-     * Hadoop's settings for a path. Those of a local one are for nothing else: S3A buffers in local files, and wants
-     * Hadoop's own file system for them.
+     * Returns Hadoop's settings for a path. Do not use a local path's settings for other paths: S3A buffers in local
+     * files, and needs Hadoop's own local file system.
      */
     public Configuration configuration(Path path) {
         String scheme = path.toUri().getScheme();
@@ -87,9 +87,9 @@ public final class Storage {
     }
 
     /**
-     * A path as the user wrote it, made absolute: executors work in other folders.
+     * Makes a user's path absolute, because executors have other working directories.
      *
-     * @throws RunException if it is none
+     * @throws RunException if the path is invalid
      */
     public Path qualified(String path) {
         Path written = parsed(path);
@@ -104,7 +104,7 @@ public final class Storage {
         }
     }
 
-    /** A path as a person would write it: local ones without their scheme, and relative to the working folder. */
+    /** Formats a path for messages. Local paths lose their scheme, and are relative if inside the working directory. */
     public static String shown(Path path) {
         String scheme = path.toUri().getScheme();
         if (!LOCAL.equals(scheme) && !DRIVER.equals(scheme)) {
@@ -115,7 +115,7 @@ public final class Storage {
         return local.startsWith(here) ? local.substring(here.length()) : local;
     }
 
-    /** Whether there is a file or folder. */
+    /** Returns whether a file or folder exists. */
     public boolean exists(Path path) {
         return reading(path, () -> fileSystem(path).exists(path));
     }
@@ -125,7 +125,7 @@ public final class Storage {
         return status(path).map(FileStatus::getLen).orElse(-1L);
     }
 
-    /** When a file was last written, by its store's clock, since 1970; nothing if there is none. */
+    /** Returns a file's modification time in epoch milliseconds, by the store's clock; empty if it is missing. */
     public OptionalLong writtenMillis(Path path) {
         return status(path).stream().mapToLong(FileStatus::getModificationTime).findFirst();
     }
@@ -140,7 +140,7 @@ public final class Storage {
         });
     }
 
-    /** A file's bytes; it must fit into memory. */
+    /** Reads a whole file into memory. */
     public byte[] read(Path path) {
         return reading(path, () -> {
             try (FSDataInputStream in = fileSystem(path).open(path)) {
@@ -149,11 +149,7 @@ public final class Storage {
         });
     }
 
-    /**
-     * A file's first bytes.
-     *
-     * @param most how many are read at most
-     */
+    /** Reads up to {@code most} bytes from the start of a file. */
     public byte[] read(Path path, int most) {
         return reading(path, () -> {
             try (FSDataInputStream in = fileSystem(path).open(path)) {
@@ -162,7 +158,7 @@ public final class Storage {
         });
     }
 
-    /** What lies in a folder, by name; nothing if there is no such folder. */
+    /** Lists a folder, sorted by name; empty if it does not exist. */
     public List<FileStatus> list(Path folder) {
         return reading(folder, () -> {
             try {
@@ -177,16 +173,14 @@ public final class Storage {
     }
 
     /**
-     * Some of what lies in a folder that others may have filled, by name; nothing if there is no such folder. What is
-     * more isn't read, so memory is bounded: which are left out is the file system's choice.
-     *
-     * @param most how many at most
+     * Lists up to {@code most} entries of a folder, sorted by name; empty if it does not exist. This bounds memory for
+     * folders that others can fill. The file system determines which entries are omitted.
      */
     public List<FileStatus> listSome(Path folder, int most) {
         return reading(folder, () -> FolderEntries.some(fileSystem(folder), folder, most));
     }
 
-    /** What may be lost in a folder because of its file system, in a sentence; empty if nothing. */
+    /** Returns a data loss warning if the folder's file system cannot replace files atomically; otherwise empty. */
     public String weakness(Path folder) {
         return replacing(folder) == Replacing.EMPTIED
                 ? "%s: truncates a file before overwriting it, so a kill at that moment can lose metrics.jsonl or a series' promoted.json; hdfs:, s3a: and gs: don't"
@@ -194,7 +188,7 @@ public final class Storage {
                 : "";
     }
 
-    /** Makes a folder and those above it; nothing happens if it is there. */
+    /** Creates a folder and its parents, unless they exist. */
     public void makeFolder(Path folder) {
         writing(folder, () -> {
             if (!fileSystem(folder).mkdirs(folder)) {
@@ -204,7 +198,7 @@ public final class Storage {
         });
     }
 
-    /** Says who may use a file or a folder. */
+    /** Sets the permissions of a file or folder. */
     public void setPermission(Path path, FsPermission permission) {
         writing(path, () -> {
             fileSystem(path).setPermission(path, permission);
@@ -212,25 +206,25 @@ public final class Storage {
         });
     }
 
-    /** Deletes a file or a folder with all that is in it; nothing happens if there is none. */
+    /** Deletes a file or folder recursively, if it exists. */
     public void delete(Path path) {
         writing(path, () -> fileSystem(path).delete(path, true));
     }
 
-    /** Opens a file for writing, in place of one of that name. */
+    /** Opens a file for writing, overwriting any existing one. */
     public FSDataOutputStream create(Path path) {
         return writing(path, () -> fileSystem(path).create(path, true));
     }
 
-    /** Writes a small file whole or not at all, in place of one of that name. */
+    /** Atomically creates or replaces a small file. */
     public void replace(Path path, byte[] bytes) {
         replaceBy(path, target -> write(fileSystem(target).create(target, true), bytes));
     }
 
     /**
-     * Writes a file of any size whole or not at all, in place of one of that name.
+     * Atomically creates or replaces a file of any size.
      *
-     * @param writer writes and closes the file that it is told
+     * @param writer writes and closes the path it is given, which may be temporary
      */
     public void replaceBy(Path path, FileWriter writer) {
         writing(path, () -> {
@@ -256,10 +250,10 @@ public final class Storage {
     }
 
     /**
-     * Writes a small file if none of that name is there: of several writers one wins. Its folder must be there; on a
-     * local disk others may see the file before its bytes.
+     * Creates a small file unless it exists; one of several concurrent writers wins. The parent folder must exist. On a
+     * local disk, readers may see the file before its content.
      *
-     * @return whether this one has
+     * @return whether this call created the file
      */
     public boolean putOnce(Path path, byte[] bytes) {
         return writing(path, () -> {
@@ -275,7 +269,7 @@ public final class Storage {
     private void put(Path path, byte[] bytes) throws IOException {
         FileSystem files = fileSystem(path);
         if (files instanceof RawLocalFileSystem local) {
-            // Hadoop looks first and renames then; two may win.
+            // Hadoop checks and then renames, so two writers could win.
             Files.write(local.pathToFile(path).toPath(), bytes, StandardOpenOption.CREATE_NEW);
         } else if (renamesAtomically(path)) {
             Path temporary = temporary(path);
@@ -293,8 +287,8 @@ public final class Storage {
     }
 
     /**
-     * Where to write a file that is to appear whole under a name, and that may be given up: the name itself where files
-     * appear when they are closed, and can be left without.
+     * Returns the staging path for an atomic, abortable write. This is the final path if files appear on close and
+     * streams can be aborted, and otherwise a temporary path.
      */
     Path place(Path path) {
         boolean inPlace = !renamesAtomically(path)
@@ -303,14 +297,14 @@ public final class Storage {
         return inPlace ? path : temporary(path);
     }
 
-    /** Makes a closed file appear. */
+    /** Moves a closed file from its staging path to its final path. */
     void settle(Path place, Path path) throws IOException {
         if (renamesAtomically(path)) {
             Replacing.moveOver(this, place, path);
         } else if (!place.equals(path)) {
             FileSystem files = fileSystem(path);
             files.delete(path, false);
-            // Another writer of the same file may be as far.
+            // A concurrent writer of the same file may have renamed its copy first.
             if (!files.rename(place, path) && !files.exists(path)) {
                 throw new IOException("%s cannot be renamed".formatted(place.getName()));
             }
@@ -318,13 +312,13 @@ public final class Storage {
         }
     }
 
-    /** Closes a file that isn't to appear, and never removes one that another writer made appear. */
+    /** Aborts a write, without removing a file that another writer committed. */
     void giveUp(FSDataOutputStream out, Path place, Path path) throws IOException {
         if (place.equals(path)) {
             out.abort();
         }
         try (out) {
-            // Nothing more is written.
+            // Only closes the stream.
         } finally {
             if (!place.equals(path)) {
                 delete(place);
@@ -332,7 +326,7 @@ public final class Storage {
         }
     }
 
-    /** Whether a name is that of a file that is being written, or that a kill left unfinished. */
+    /** Returns whether a path names a temporary file, still being written or left by a killed writer. */
     public static boolean isTemporary(Path path) {
         return path.getName().startsWith(UNFINISHED);
     }
@@ -356,13 +350,13 @@ public final class Storage {
         }
     }
 
-    /** Work on files that may fail. */
+    /** An I/O operation. */
     public interface Work<T> {
-        /** Does it. */
+        /** Runs the operation. */
         T run() throws IOException;
     }
 
-    /** What reading a file gives; a failure becomes one message that names the file. */
+    /** Runs a read, converting I/O errors to a {@code RunException} that names the file. */
     public static <T> T reading(Path path, Work<T> work) {
         try {
             return work.run();
@@ -373,7 +367,7 @@ public final class Storage {
         }
     }
 
-    /** What writing a file gives; a failure becomes one message that names the file. */
+    /** Runs a write, converting I/O errors to a {@code RunException} that names the file. */
     public static <T> T writing(Path path, Work<T> work) {
         try {
             return work.run();

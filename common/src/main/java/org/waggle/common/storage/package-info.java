@@ -1,4 +1,4 @@
-/** Files over Hadoop's file systems: written whole or not at all, listed, and logs of JSON lines. */
+/** Atomic writes, listings and JSON Lines logs on Hadoop file systems. */
 @NullMarked
 package org.waggle.common.storage;
 

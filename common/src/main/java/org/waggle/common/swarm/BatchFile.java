@@ -12,15 +12,16 @@ import org.waggle.common.data.Rejection;
 import org.waggle.common.data.SharedGroup;
 
 /**
- * A file that its owner has signed, with nothing else checked of it. Big-endian:
+ * A batch file whose signature is verified, but whose content is not yet validated. The layout is big-endian, with
+ * sizes in bytes:
  *
  * <pre>
  * magic 8 | version 4 | length of the file 8 | public key 32 | length of the header 4 | header | Arrow | signature 64
  * </pre>
  *
- * @param key who signed all that comes before the signature
+ * @param key the signer's key; the signature covers all preceding bytes
  * @param header JSON of a {@link BatchHeader}
- * @param payload groups as {@link SharedGroupCodec} writes them
+ * @param payload groups encoded by {@link SharedGroupCodec}
  */
 record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     static final int VERSION = 1;
@@ -29,7 +30,7 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     private static final int FIXED = LENGTH_AT + Long.BYTES + PeerKey.BYTES + Integer.BYTES;
     private static final int MOST_HEADER_BYTES = 1 << 20;
 
-    /** The bytes of a file. */
+    /** Encodes and signs a batch file. */
     static byte[] write(Identity identity, BatchHeader header, List<SharedGroup> groups) {
         return write(
                 identity,
@@ -50,7 +51,7 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
         return file.put(identity.sign(file.array(), length)).array();
     }
 
-    /** True if there are fewer bytes than they say, so that somebody may still be writing. */
+    /** Returns whether a file is shorter than its declared length, so its writer may still be active. */
     static boolean isUnfinished(byte[] bytes) {
         return bytes.length < LENGTH_AT + Long.BYTES
                 ? Arrays.equals(
@@ -64,9 +65,9 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     }
 
     /**
-     * Opens a file of anybody whom we trust.
+     * Parses a file and verifies that a trusted peer signed it.
      *
-     * @throws RejectedException if it is none, or not signed by its owner: nobody can be blamed for it
+     * @throws RejectedException if it is malformed, untrusted or wrongly signed; no peer can be blamed for that
      */
     static BatchFile open(byte[] bytes, Trust trust) throws RejectedException {
         RejectedException.unless(startsWithMagic(bytes), Rejection.ENVELOPE, "it isn't a batch file");
@@ -99,7 +100,6 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
         return part;
     }
 
-    /** What it says of itself. */
     BatchHeader parsedHeader() throws RejectedException {
         RejectedException.unless(header.length <= MOST_HEADER_BYTES, Rejection.ENVELOPE, "the header is too long");
         return SwarmJson.foreign(header, BatchHeader.class);

@@ -3,18 +3,18 @@ package org.waggle.common.swarm;
 import java.util.List;
 
 /**
- * What a batch file says of itself beside its key.
+ * The metadata of a batch file.
  *
- * @param swarm name of the swarm that it is for
+ * @param swarm name of the target swarm
  * @param run name of the sender's run
- * @param node name of the node
+ * @param node name of the sending node
  * @param round step of the sender's run
- * @param model what the policy is, for people
- * @param policyVersion updates that the policy had seen
- * @param task what its task is called in a recipe
- * @param verifier what its answers are judged by, for people; receivers judge by their own rewards
- * @param createdMillis when it was published, since 1970
- * @param groups ids of its groups, in their order
+ * @param model description of the policy, for display
+ * @param policyVersion number of updates applied to the policy
+ * @param task the task's name in a recipe
+ * @param verifier description of the sender's rewards, for display; receivers use their own
+ * @param createdMillis publication time in epoch milliseconds
+ * @param groups group ids, in order
  */
 record BatchHeader(
         String swarm,
@@ -31,7 +31,7 @@ record BatchHeader(
         groups = List.copyOf(groups);
     }
 
-    /** The name of the file that a peer puts it in. */
+    /** Returns the name of the file that holds this batch. */
     OfferName name(PeerKey key) {
         return new OfferName(createdMillis, key.fingerprint(), node, round, groups.size());
     }

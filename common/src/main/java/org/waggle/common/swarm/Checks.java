@@ -17,11 +17,11 @@ import org.waggle.common.data.Verdict;
 import org.waggle.common.spi.Task;
 
 /**
- * All that is checked before something of a peer is believed: a function of bytes, name and time.
+ * Validates a peer's batch files, as a pure function of content, file name and time.
  *
- * @param rules what the recipe says
- * @param trust whose files are read
- * @param tasks the receiver's tasks, by what a recipe calls them; several may have one name
+ * @param rules the recipe's swarm settings
+ * @param trust the peers whose files are read
+ * @param tasks the receiver's tasks by recipe name; several may share a name
  */
 record Checks(SwarmRules rules, Trust trust, Map<String, List<Task>> tasks) {
     private static final int MOST_NAME_BYTES = 256;
@@ -32,21 +32,19 @@ record Checks(SwarmRules rules, Trust trust, Map<String, List<Task>> tasks) {
     }
 
     /**
-     * A group of a file, and why it is refused.
+     * A group with its validation result.
      *
-     * @param id the group's id
-     * @param group what it says
-     * @param refusal null if nothing is wrong with it
+     * @param refusal why it was rejected; null if it is valid
      */
     record Judged(String id, SharedGroup group, @Nullable RejectedException refusal) {}
 
     /**
-     * What a signed file has.
+     * Decodes and validates a signed file.
      *
-     * @param name what its name said
-     * @param nowMillis the receiver's time, since 1970
-     * @return its groups in order, each with what is wrong with it
-     * @throws RejectedException if the file as a whole is refused; its signer is to blame
+     * @param name its parsed file name
+     * @param nowMillis the receiver's time in epoch milliseconds
+     * @return its groups in order, each with its validation result
+     * @throws RejectedException if the whole file is rejected; its signer is to blame
      */
     List<Judged> examine(BatchFile file, OfferName name, long nowMillis) throws RejectedException {
         BatchHeader header = file.parsedHeader();
@@ -114,7 +112,7 @@ record Checks(SwarmRules rules, Trust trust, Map<String, List<Task>> tasks) {
         }
     }
 
-    /** The problem as a task of ours makes it. What one of them keeps for its evaluation is refused by all. */
+    /** Returns a local task's version of a peer's problem. Rejects it if any task of that name holds it out. */
     private Problem own(String task, Problem problem) throws RejectedException {
         Map<Rejection, Verdict.Refused> refused = new EnumMap<>(Rejection.class);
         Optional<Problem> sound = Optional.empty();

@@ -16,8 +16,9 @@ import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
 
 /**
- * What one node published and drew, round by round: {@code NODE.jsonl} says it, {@code NODE/step-000012.arrow} has the
- * groups. It isn't cut back when a run goes on from a checkpoint: the same round then draws the same groups.
+ * A log of the groups that one node published and drew from peers in each round. {@code NODE.jsonl} has the entries,
+ * and {@code NODE/step-000012.arrow} the drawn groups. It is not truncated on resume, so a repeated round draws the
+ * same groups.
  */
 final class DrawRecord implements AutoCloseable {
     private final Storage storage;
@@ -36,15 +37,15 @@ final class DrawRecord implements AutoCloseable {
     }
 
     /**
-     * A line of the record.
+     * A log entry for either a publication or a draw.
      *
      * @param step the round
-     * @param published the file that was published; empty in a line about a draw
-     * @param drawn what was drawn; empty in a line about publishing
+     * @param published the published file; empty for a draw
+     * @param drawn the draw's receipt; empty for a publication
      */
     record Line(int step, String published, Drawn.Receipt drawn) {}
 
-    /** The record of a run, to go on with; begins one if there is none. */
+    /** Opens a run's log for appending, creating it if necessary. */
     static DrawRecord open(Storage storage, Path folder, String node) {
         storage.makeFolder(new Path(folder, node));
         return new DrawRecord(
@@ -55,9 +56,9 @@ final class DrawRecord implements AutoCloseable {
     }
 
     /**
-     * The record of another run, to be repeated.
+     * Opens another run's log for replay.
      *
-     * @throws RunException if there is none
+     * @throws RunException if it does not exist
      */
     static DrawRecord read(Storage storage, Path folder, String node) {
         if (!storage.exists(lines(folder, node))) {
@@ -70,7 +71,7 @@ final class DrawRecord implements AutoCloseable {
         return new Path(folder, node + ".jsonl");
     }
 
-    /** What a round drew, if it is recorded. */
+    /** Loads a round's draw, if recorded. */
     Optional<Drawn> drawn(int round) {
         return Optional.ofNullable(drawn.get(round)).map(Line::drawn).map(receipt -> {
             int count = receipt.taken().size();
@@ -88,34 +89,34 @@ final class DrawRecord implements AutoCloseable {
         return drawn.containsKey(round);
     }
 
-    /** Records a draw, whose texts are kept. */
+    /** Records a draw whose groups are already stored. */
     void addDrawn(int round, Drawn.Receipt receipt) {
         add(new Line(round, "", receipt));
     }
 
-    /** What came of the recorded draws up to a round, by round. */
+    /** Returns the receipts by round, up to and including {@code last}. */
     SortedMap<Integer, Drawn.Receipt> receipts(int last) {
         SortedMap<Integer, Drawn.Receipt> receipts = new TreeMap<>();
         drawn.headMap(last, true).forEach((round, line) -> receipts.put(round, line.drawn()));
         return receipts;
     }
 
-    /** Where the texts of a draw are kept. */
+    /** Returns the file that stores a round's drawn groups. */
     Path texts(int round) {
         return new Path(new Path(folder, node), "step-%06d.arrow".formatted(round));
     }
 
-    /** What a round was published as, or would have been but for a kill. */
+    /** Returns the name of a round's published file. The process may have been killed before writing it. */
     Optional<OfferName> published(int round) {
         return Optional.ofNullable(published.get(round));
     }
 
-    /** Records a file that is about to be written, so that it is known to be own whatever happens. */
+    /** Records a file before it is written, so that the node recognizes it even after a crash. */
     void addPublished(int round, Path file) {
         add(new Line(round, file.toString(), Drawn.NONE.receipt(Drawn.Use.all(0, 0))));
     }
 
-    /** Whether a file is this node's own: a key may sign for other jobs as well, and a run may have another by now. */
+    /** Returns whether this node published a file. The key is no proof: jobs may share one, and a run's may change. */
     boolean hasPublished(OfferName file) {
         return file.equals(published.get(file.round()));
     }

@@ -11,14 +11,14 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.storage.Storage;
 
 /**
- * What a look at offers gave.
+ * The result of drawing groups from peers.
  *
- * @param groups groups with which nothing is wrong, in the order of the draw
- * @param refused what was refused on the way
- * @param cost what the look cost
+ * @param groups the valid groups, in draw order
+ * @param refused the rejected files and groups
+ * @param cost the I/O performed
  */
 public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
-    /** Nothing. */
+    /** An empty draw. */
     public static final Drawn NONE = new Drawn(List.of(), List.of(), new Cost(0, 0, 0, 0));
 
     /** Copies the lists. */
@@ -28,40 +28,36 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
     }
 
     /**
-     * A group of a peer that may be trained on.
+     * A peer's group that passed validation.
      *
-     * @param source where it is from
-     * @param group what it says; its {@code sender} is a node of the peer
+     * @param group its content; {@code sender} names a node of the peer
      */
     public record Taken(Source source, SharedGroup group) {}
 
     /**
-     * Where a group is from.
+     * The origin of a group.
      *
-     * @param file its file
      * @param peer fingerprint of its signer
-     * @param index place in the file, from 0
+     * @param index index in the file, from 0
      * @param id the group's id
      * @param content 64-bit hash of its content, without its sender
      */
     public record Source(String file, String peer, int index, String id, long content) {}
 
     /**
-     * Something that was refused.
+     * A rejected file or group.
      *
-     * @param file its file
-     * @param peer fingerprint of its signer; empty if nobody can be blamed
-     * @param index place of the group in the file, or -1 for the whole file
-     * @param reason why
-     * @param detail what was found, for a person
+     * @param peer fingerprint of its signer; empty if the signer is not verified
+     * @param index index of the group in the file, or -1 for the whole file
+     * @param detail a human-readable explanation
      */
     public record Refused(String file, String peer, int index, Rejection reason, String detail) {}
 
     /**
-     * What a look cost.
+     * The I/O cost of a draw.
      *
      * @param listings folders listed
-     * @param names names in them
+     * @param names entries in those listings
      * @param files files read
      * @param bytes bytes read
      */
@@ -72,21 +68,21 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
     }
 
     /**
-     * What a node made of the groups.
+     * How a node used the drawn groups.
      *
-     * @param looked how many it looked at, from the first on
-     * @param unusable those of them that can't be made its own, by their place
-     * @param trained those of them that it trains on, by their place
-     * @param reward mean reward of its own completions of the round
+     * @param looked number of leading groups that it examined
+     * @param unusable examined groups that it could not convert for its own policy, by index
+     * @param trained indices of the groups that it trains on
+     * @param reward mean reward of its own completions in the round
      */
     public record Use(int looked, SortedMap<Integer, Rejection> unusable, List<Integer> trained, double reward) {
-        /** Copies both. */
+        /** Copies the collections. */
         public Use {
             unusable = new TreeMap<>(unusable);
             trained = List.copyOf(trained);
         }
 
-        /** All was looked at, and is trained on. */
+        /** Returns a use that trains on every examined group. */
         static Use all(int looked, double reward) {
             return new Use(
                     looked, new TreeMap<>(), IntStream.range(0, looked).boxed().toList(), reward);
@@ -94,12 +90,10 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
     }
 
     /**
-     * What a round comes to, without texts.
+     * A summary of a round's draw, without the groups' content.
      *
-     * @param taken the groups that were looked at, in their order
-     * @param refused what was refused before
-     * @param use what was made of it
-     * @param cost what it cost
+     * @param taken the groups that the node examined, in order
+     * @param refused the files and groups that failed validation
      */
     record Receipt(List<Source> taken, List<Refused> refused, Use use, Cost cost) {
         /** Copies the lists. */
@@ -108,7 +102,7 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
             refused = List.copyOf(refused);
         }
 
-        /** How much was refused, by reason. */
+        /** Counts rejections by reason, including unusable groups. */
         SortedMap<Rejection, Integer> rejected() {
             SortedMap<Rejection, Integer> counts = new TreeMap<>();
             refused.forEach(one -> counts.merge(one.reason(), 1, Integer::sum));
@@ -117,17 +111,17 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
         }
     }
 
-    /** What it comes to if not all was looked at. */
+    /** Returns a receipt that lists only the examined groups. */
     Receipt receipt(Use use) {
         return new Receipt(
                 groups.subList(0, use.looked()).stream().map(Taken::source).toList(), refused, use, cost);
     }
 
     /**
-     * Writes the texts of what was looked at, which the record of a run keeps.
+     * Stores the examined groups for the run's draw log.
      *
      * @param file {@link DrawRecord#texts}
-     * @param looked how many of the groups, from the first on
+     * @param looked number of leading groups to store
      */
     void keep(Storage storage, Path file, int looked) {
         if (looked > 0) {
@@ -140,7 +134,7 @@ public record Drawn(List<Taken> groups, List<Refused> refused, Cost cost) {
         }
     }
 
-    /** How much was refused on the way, by reason. */
+    /** Counts validation failures by reason. */
     SortedMap<Rejection, Integer> rejected() {
         return receipt(Use.all(0, 0)).rejected();
     }

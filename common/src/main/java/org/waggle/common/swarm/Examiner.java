@@ -12,22 +12,20 @@ import org.waggle.common.data.RejectedException;
 import org.waggle.common.data.Rejection;
 
 /**
- * Reads offered files and checks them.
+ * Reads and validates the files that peers offer.
  *
- * @param folder where they lie
- * @param checks what is checked
- * @param memory what was drawn before
- * @param nowMillis the receiver's time, since 1970
+ * @param memory earlier draws, for detecting replays
+ * @param nowMillis the receiver's time in epoch milliseconds
  */
 record Examiner(SwarmFiles folder, Checks checks, Memory memory, long nowMillis) {
-    /** A file that isn't whole after so long never will be. */
+    /** Age after which an incomplete file is rejected instead of skipped. */
     private static final long UNFINISHED_MILLIS = 60_000;
 
     /**
-     * The first of the offers with which nothing is wrong.
+     * Returns the first valid groups among the offers.
      *
-     * @param offers in the order of the draw
-     * @param wanted how many groups are wanted at most; as many more are looked at where some are refused
+     * @param offers in draw order
+     * @param wanted maximum number of groups; the search also stops after more rejections than this
      */
     Drawn look(List<Offer> offers, int wanted) {
         Look look = new Look();
@@ -40,7 +38,7 @@ record Examiner(SwarmFiles folder, Checks checks, Memory memory, long nowMillis)
         return new Drawn(look.groups, look.refused, new Drawn.Cost(0, 0, look.files.size(), look.bytes));
     }
 
-    /** One look at many offers, in which a file is read once. */
+    /** One pass over the offers, which reads each file once. */
     private final class Look {
         private final Map<String, List<Checks.Judged>> files = new HashMap<>();
         private final Map<String, String> signers = new HashMap<>();
@@ -74,7 +72,9 @@ record Examiner(SwarmFiles folder, Checks checks, Memory memory, long nowMillis)
             }
         }
 
-        /** Equal groups of a peer have equal contents, so those say it for both. */
+        /**
+         * Returns whether a peer's content is new in this pass. Equal ids imply equal content, so this covers ids too.
+         */
         private boolean isFirst(Drawn.Source source) {
             return said.add(GroupHash.saidBits(source.peer(), source.content()));
         }

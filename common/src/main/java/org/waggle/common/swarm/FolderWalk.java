@@ -14,12 +14,12 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
 
 /**
- * One look into the folder of a swarm: slots in a seeded order, all files of each, until there are enough offers.
+ * One scan of a swarm's folder. It visits slots (hash subfolders of a time bucket) in a seeded order, and takes all
+ * files of each until it has enough offers.
  *
- * <p>Each slot of the window is as likely to be visited as another, and a file's slot is a hash of its name, so names
- * that nobody has chosen have like chances to be among the offers; the offers of a crowded slot share one turn. A visit
- * costs a listing of the slot, and one of each folder above it that wasn't listed before. A walk ends after
- * {@link #MOST_LISTINGS}, and may then have seen only some of the slots.
+ * <p>All slots in the time window are equally likely, and a file's slot is a hash of its name. Files thus have equal
+ * chances unless their names are crafted, and a crowded slot still gets only one visit. A visit lists the slot and any
+ * parent not yet listed. A scan stops after {@link #MOST_LISTINGS} listings, even if slots remain.
  */
 final class FolderWalk {
     private static final int SLOTS = OfferName.DIGITS * OfferName.DIGITS;
@@ -41,10 +41,10 @@ final class FolderWalk {
     }
 
     /**
-     * Offers in a seeded uniform order.
+     * Returns offers in a seeded uniform order.
      *
-     * @param wanted says what is looked at
-     * @param enough of those stop the walk; a slot is always taken whole
+     * @param wanted filters the offers
+     * @param enough number of matching offers that ends the scan; the current slot is always finished
      */
     List<Offer> offers(Seed seed, Predicate<Offer> wanted, int enough) {
         long firstBucket = oldestMillis / OfferName.BUCKET_MILLIS;
@@ -63,7 +63,7 @@ final class FolderWalk {
         return listings;
     }
 
-    /** Names seen in them. */
+    /** Returns the number of entries listed so far. */
     int names() {
         return names;
     }
@@ -105,10 +105,12 @@ final class FolderWalk {
         return name.createdMillis() >= oldestMillis && name.createdMillis() <= newestMillis;
     }
 
-    /** Folders that were found in a folder, and whether those are all. */
+    /** A folder's entry names, and whether the listing is complete. */
     private record Children(Set<String> names, boolean isWhole) {}
 
-    /** Whether a folder below that of the swarm has another in it, or may have: it could be crowded out of sight. */
+    /**
+     * Returns whether a folder, relative to the swarm's, may contain a child. Always true if its listing was truncated.
+     */
     private boolean has(String folder, String child) {
         Children children = folders.computeIfAbsent(folder, this::children);
         return !children.isWhole() || children.names().contains(child);
@@ -130,7 +132,7 @@ final class FolderWalk {
 
     private static List<Offer> shuffled(List<Offer> offers, Seed seed) {
         List<Offer> shuffled = new ArrayList<>(offers.size());
-        // Slots come in the seed's order, but a slot's files by name.
+        // Slots are already in seeded order, but each slot's files are sorted by name.
         SeededOrder order = new SeededOrder(offers.size(), seed);
         while (order.hasNext()) {
             shuffled.add(offers.get(order.next()));

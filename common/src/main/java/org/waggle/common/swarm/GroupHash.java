@@ -12,13 +12,11 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 
-/** What a shared group is known by: hashes of what it says, with the length of each text before it. */
+/** Hashes that identify a shared group. Each string of its content is length-prefixed. */
 final class GroupHash {
     private GroupHash() {}
 
-    /**
-     * The group's id: SHA-256 of its signer's key, its round, its place in it and its content, in hexadecimal digits.
-     */
+    /** Returns the group's id: the hexadecimal SHA-256 of its signer's key, round, index in the round and content. */
     static String id(PeerKey key, SharedGroup group) {
         return Sha256.hex(written(out -> {
             out.write(key.bytes());
@@ -42,7 +40,7 @@ final class GroupHash {
         return bits(Sha256.digest().digest(content(group)));
     }
 
-    /** 64 bits of a content and who said it. */
+    /** Returns a 64-bit hash of a peer and a content hash. */
     static long saidBits(String peer, long content) {
         return bits(Sha256.digest().digest((peer + "#" + content).getBytes(StandardCharsets.UTF_8)));
     }
@@ -63,7 +61,7 @@ final class GroupHash {
             for (SharedCompletion completion : group.completions()) {
                 text(out, completion.text());
                 text(out, completion.stop().name());
-                // As the columns have it.
+                // float32, as in the Arrow column.
                 out.writeFloat((float) completion.logp().orElse(Double.NaN));
             }
         });

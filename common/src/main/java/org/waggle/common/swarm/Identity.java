@@ -33,17 +33,17 @@ public final class Identity {
         this.key = key;
     }
 
-    /** A new one, in memory only. */
+    /** Generates an identity without storing it. */
     public static Identity fresh() {
         KeyPair pair = pair();
         return new Identity(pair.getPrivate(), PeerKey.of(pair.getPublic()));
     }
 
     /**
-     * The identity in a file of the local disk; if there is none, a new one is put there that only its owner can read.
-     * The file is PEM: the private key as PKCS#8, then the public one as X.509.
+     * Loads the identity from a local file, creating it with owner-only permissions if it is missing. The file is PEM:
+     * the private key as PKCS#8, then the public key as X.509.
      *
-     * @throws RunException of kind {@link FailureKind#INPUT} if it holds something else, or can't be read or written
+     * @throws RunException of kind {@link FailureKind#INPUT} if the file is invalid, or can't be read or written
      */
     public static Identity in(Path file) {
         try {
@@ -61,12 +61,12 @@ public final class Identity {
         }
     }
 
-    /** What others know it by. */
+    /** Returns the public key. */
     public PeerKey key() {
         return key;
     }
 
-    /** The signature of an array's first bytes, 64 bytes. */
+    /** Returns the 64-byte signature of the first {@code length} bytes. */
     byte[] sign(byte[] bytes, int length) {
         try {
             Signature signature = Signature.getInstance(PeerKey.ALGORITHM);
@@ -101,7 +101,7 @@ public final class Identity {
             Files.writeString(whole, pem);
             Files.createLink(file, whole);
         } catch (FileAlreadyExistsException e) {
-            // Another job of the same owner was first: its identity is ours.
+            // Another job of the same user created the file first; use its identity.
         } finally {
             Files.delete(whole);
         }

@@ -1,17 +1,17 @@
 package org.waggle.common.swarm;
 
 /**
- * Who publishes: one node of one run.
+ * A swarm member: one node of one run.
  *
- * @param identity what it signs with
+ * @param identity its signing key pair
  * @param node the node's name
- * @param run the run's name, for people
- * @param model what the policy is, for people
- * @param task what its task is called in a recipe
- * @param verifier what its answers are judged by, for people
+ * @param run the run's name, for display
+ * @param model description of the policy, for display
+ * @param task the task's name in a recipe
+ * @param verifier description of its rewards, for display
  */
 public record Member(Identity identity, String node, String run, String model, String task, String verifier) {
-    /** What others know its key by. */
+    /** Returns the fingerprint of its public key. */
     String peer() {
         return identity.key().fingerprint();
     }

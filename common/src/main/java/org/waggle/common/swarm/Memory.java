@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Rejection;
 
-/** What a node has seen of a swarm. */
+/** Tracks the groups that a node has already seen, and its peers' reputations. */
 final class Memory {
-    /** What stands for the place of a group where a whole file is meant. */
+    /** The group index that denotes a whole file. */
     static final int WHOLE = -1;
 
     final Standings standings;
@@ -27,7 +27,7 @@ final class Memory {
         this.standings = standings;
     }
 
-    /** Whether an offer, or its file as a whole, was looked at, or isn't to be in this round. */
+    /** Returns whether to skip an offer: it was examined, or its file was rejected or recently unreadable. */
     boolean knows(Offer offer, int round) {
         long whole = offer.name().place(WHOLE);
         return places.contains(offer.name().place(offer.index()))
@@ -35,17 +35,17 @@ final class Memory {
                 || unreadable.contains(whole, round);
     }
 
-    /** Whether a group was drawn before, or another of the same peer with the same content. */
+    /** Returns whether this group, or the same content from the same peer, was drawn before. */
     boolean knows(Drawn.Source source) {
         return ids.contains(GroupHash.bits(source.id()))
                 || said.contains(GroupHash.saidBits(source.peer(), source.content()));
     }
 
     /**
-     * Marks what was looked at as seen, and judges peers by it.
+     * Marks a round's examined groups as seen, and updates the peers' reputations.
      *
-     * @param told gets a line for each peer that is muted by it
-     * @return how much of it was said before
+     * @param told receives a log line for each newly muted peer
+     * @return the number of groups whose content was seen before
      */
     int add(int round, Drawn.Receipt receipt, Consumer<String> told) {
         int duplicates = 0;

@@ -6,11 +6,11 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * When a peer isn't listened to for a while.
+ * Settings for temporarily ignoring a peer.
  *
- * @param after signed groups and files of a peer, none of them usable, or measured benefits, their mean too low
- * @param benefit largest mean that is too low
- * @param rounds that it is muted for
+ * @param after number of rejected groups and files (with none usable), or of benefit measurements, required for muting
+ * @param benefit highest mean benefit that mutes a peer
+ * @param rounds mute duration
  */
 @Doc("Temporarily ignores peers whose data is all rejected or does not improve the reward.")
 public record MuteRecipe(

@@ -1,11 +1,11 @@
 package org.waggle.common.swarm;
 
 /**
- * A group that a peer seems to offer: nothing is known yet but a file's name.
+ * A peer's group, known so far only from a folder listing.
  *
- * @param file where the file lies
- * @param name what its name says
- * @param bytes length of the file as it was listed
- * @param index place of the group in the file, from 0
+ * @param file path of its file
+ * @param name the parsed file name
+ * @param bytes the listed file size
+ * @param index index of the group in the file, from 0
  */
 record Offer(String file, OfferName name, long bytes, int index) {}

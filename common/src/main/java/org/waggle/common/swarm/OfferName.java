@@ -7,20 +7,20 @@ import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
 
 /**
- * What a batch file's name says; that its signer says the same is checked once it is read. The name decides where the
- * file lies, so that a file has one place.
+ * A parsed batch file name, which is checked against the signed header when the file is read. The name determines the
+ * file's only valid path.
  *
- * @param createdMillis when it was published, since 1970
+ * @param createdMillis publication time in epoch milliseconds
  * @param peer fingerprint of the signer
- * @param node name of the node whose groups it has
+ * @param node name of the sending node
  * @param round step of the sender's run
  * @param groups number of groups, at least 1
  */
 record OfferName(long createdMillis, String peer, String node, int round, int groups) {
-    /** Length of a time bucket: the same in all jobs, or they don't meet. */
+    /** Length of a time bucket. All jobs must agree on it to find each other's files. */
     static final long BUCKET_MILLIS = 300_000;
 
-    /** Slots of a bucket are this number squared. */
+    /** Fan-out of each of a bucket's two folder levels, so a bucket has this number squared of slots. */
     static final int DIGITS = 32;
 
     static final String NODE = "[A-Za-z0-9][A-Za-z0-9_-]{0,63}";
@@ -54,7 +54,7 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
         return Math.floorMod(hash[0], DIGITS) * DIGITS + Math.floorMod(hash[1], DIGITS);
     }
 
-    /** Where it lies below the folder of a swarm. */
+    /** Returns the file's path under a swarm's folder. */
     Path path(Path swarm) {
         return new Path(slotFolder(new Path(swarm, Long.toString(bucket())), slot()), text());
     }
@@ -67,7 +67,7 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
         return Integer.toString(value, DIGITS);
     }
 
-    /** Names a group of the file among all of all files, in 64 bits. */
+    /** Returns a 64-bit hash of the file name and a group index. */
     long place(int index) {
         return GroupHash.bits(Sha256.digest().digest((text() + "#" + index).getBytes(StandardCharsets.UTF_8)));
     }

@@ -16,14 +16,14 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 
 /**
- * Where a node meets the nodes of other jobs: a folder on any file system that Hadoop knows. Nobody waits for anybody;
- * a folder that can't be reached for a while costs a line in the log. Nothing that peers do is an exception.
+ * Exchanges groups with other jobs through a shared folder on any Hadoop file system. Nodes never wait for each other,
+ * and a temporary outage is only logged. No peer's behavior causes an exception.
  */
 public final class PeerFolder implements AutoCloseable {
-    /** Part of each path, so that a later layout is another folder. */
+    /** The layout version, included in each path so that a future layout uses a separate folder. */
     static final String LAYOUT = "v1";
 
-    /** Offers at least, so that a small swarm is seen whole. */
+    /** Minimum number of offers to look for, so that a small swarm is scanned completely. */
     private static final int LEAST_OFFERS = 64;
 
     private final Storage storage;
@@ -67,12 +67,10 @@ public final class PeerFolder implements AutoCloseable {
     /**
      * Joins a swarm.
      *
-     * @param rules what the recipe says
-     * @param member who joins
-     * @param tasks the receiver's tasks, by what recipes call them: groups of others are refused
-     * @param exchange where the run keeps its record: {@link org.waggle.common.checkpoint.RunFolder#exchange}
-     * @param clock says the time
-     * @throws RunException if the folder can't be written to, or what the recipe names can't be read
+     * @param rules the recipe's swarm settings
+     * @param tasks the receiver's tasks by recipe name; groups of other tasks are rejected
+     * @param exchange folder of the run's draw log: {@link org.waggle.common.checkpoint.RunFolder#exchange}
+     * @throws RunException if the folder is not writable, or a file named in the recipe is unreadable
      */
     public static PeerFolder open(
             Storage storage,
@@ -90,9 +88,9 @@ public final class PeerFolder implements AutoCloseable {
     }
 
     /**
-     * Goes on after a round that needn't be made again: what it and those before saw is remembered.
+     * Restores the seen groups and peer reputations from the draw log when resuming.
      *
-     * @param finished the last such round, 0 for none
+     * @param finished the last round that will not be repeated, 0 for none
      * @return this folder
      */
     public PeerFolder after(int finished) {
@@ -101,10 +99,10 @@ public final class PeerFolder implements AutoCloseable {
     }
 
     /**
-     * Publishes a round's groups, once, however often the round is made again.
+     * Publishes a round's groups only once, even if the round is repeated.
      *
      * @param round step of the run, from 1
-     * @param groups what the node drew itself, of one policy version
+     * @param groups the node's own rollouts, all from one policy version
      * @return lines for the log
      */
     public List<String> publish(int round, List<SharedGroup> groups) {
@@ -133,18 +131,17 @@ public final class PeerFolder implements AutoCloseable {
         }
     }
 
-    /** What a round drew before, if it was settled in an earlier life of the run, or in the run that is replayed. */
+    /** Returns a round's recorded draw, from before a resume or from the replayed run. */
     private Optional<Drawn> recorded(int round) {
         Optional<Drawn> own = record.drawn(round);
         return own.isPresent() || replayed.isEmpty() ? own : Optional.of(repeated(replayed.get(), round));
     }
 
     /**
-     * Draws groups of peers that may be trained on. Changes nothing; {@link #settle} says what was made of it.
+     * Draws valid groups from peers. Nothing is recorded until {@link #settle}.
      *
      * @param round step of the run, from 1
-     * @param seed of this draw
-     * @param wanted how many groups are wanted at most
+     * @param wanted maximum number of groups
      */
     public Drawn draw(int round, Seed seed, int wanted) {
         return recorded(round).orElseGet(() -> {
@@ -159,10 +156,8 @@ public final class PeerFolder implements AutoCloseable {
     }
 
     /**
-     * Settles a round: what was looked at isn't drawn again, peers are judged by it, and it is recorded.
-     *
-     * @param drawn what was drawn
-     * @param use what the node made of it
+     * Completes a round: records the draw, excludes the examined groups from later draws, and updates the peers'
+     * reputations.
      */
     public Settled settle(int round, Drawn drawn, Drawn.Use use) {
         Drawn.Receipt receipt = drawn.receipt(use);
@@ -177,13 +172,13 @@ public final class PeerFolder implements AutoCloseable {
     }
 
     /**
-     * What came of a round.
+     * The outcome of a round.
      *
      * @param lines for the log
-     * @param rejected how much was refused, by reason
-     * @param duplicates groups whose content was drawn before, of whomever
-     * @param muted peers that aren't listened to
-     * @param cost what the draw cost
+     * @param rejected rejection counts by reason
+     * @param duplicates number of groups whose content was drawn before, from any peer
+     * @param muted number of muted peers
+     * @param cost the draw's I/O
      */
     public record Settled(
             List<String> lines, SortedMap<Rejection, Integer> rejected, int duplicates, int muted, Drawn.Cost cost) {
@@ -223,7 +218,9 @@ public final class PeerFolder implements AutoCloseable {
                 && !memory.knows(offer, round);
     }
 
-    /** A folder that can't be reached now may be there in the next round; the run doesn't depend on it. */
+    /**
+     * Runs work and only logs storage failures: the folder may be back next round, and the run does not depend on it.
+     */
     private void reachable(String what, Runnable work) {
         try {
             work.run();

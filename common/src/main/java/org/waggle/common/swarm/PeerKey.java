@@ -18,10 +18,10 @@ public record PeerKey(String hex) {
     static final int BYTES = 32;
     static final int SIGNATURE_BYTES = 64;
     private static final int FINGERPRINT_DIGITS = 32;
-    /** What stands before the 32 bytes in X.509 (RFC 8410). */
+    /** The X.509 prefix of the 32 key bytes (RFC 8410). */
     private static final String X509 = "302a300506032b6570032100";
 
-    /** Checks that it is one. */
+    /** Validates the format. */
     public PeerKey {
         Check.that(hex.matches(TrustRecipe.KEY), "key", hex, "must be 64 hexadecimal digits");
     }
@@ -40,7 +40,7 @@ public record PeerKey(String hex) {
         return Sha256.hex(bytes()).substring(0, FINGERPRINT_DIGITS);
     }
 
-    /** Whether the owner of the key signed the first bytes of an array. */
+    /** Verifies this key's signature of the first {@code length} bytes. */
     boolean signed(byte[] bytes, int length, byte[] signature) {
         try {
             PublicKey key = KeyFactory.getInstance(ALGORITHM)

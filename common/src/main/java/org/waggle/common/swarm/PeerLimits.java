@@ -6,14 +6,14 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * What a file of a peer may be at most; larger ones are refused, before they are read where that can be.
+ * Limits on files from peers. Files that exceed them are rejected, before reading where possible.
  *
- * @param fileBytes of a file
- * @param groups of a file
- * @param completions of a group, at least
- * @param textBytes of a text in UTF-8
- * @param clockSeconds that a file may come from the future
- * @param quarantineBytes of refused files that are kept
+ * @param fileBytes maximum file size
+ * @param groups maximum groups per file
+ * @param completions maximum completions per group
+ * @param textBytes maximum size of a string in UTF-8
+ * @param clockSeconds how far a file's timestamp may be in the future
+ * @param quarantineBytes maximum total size of the rejected files kept
  */
 @Doc("Limits on files from peers. Files that exceed them are rejected, before reading where possible.")
 public record PeerLimits(

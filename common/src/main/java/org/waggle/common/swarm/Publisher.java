@@ -14,13 +14,13 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
-/** Puts a node's files into the folder of a swarm, and takes away what has expired. */
+/** Writes a node's files to the swarm's folder, and deletes expired ones. */
 final class Publisher {
-    /** Of buckets that anybody deletes; more than any recipe's staleness. */
+    /** Age at which any peer may delete a bucket; above any recipe's staleness. */
     private static final long EXPIRED_MILLIS = 2 * 86_400_000L;
 
     private static final int ROUNDS_BETWEEN_CLEANINGS = 64;
-    /** All write here, and each deletes only what is its own. */
+    /** World-writable with the sticky bit, so users can delete only their own files. */
     private static final FsPermission SHARED = new FsPermission((short) 01777);
 
     private final Storage storage;
@@ -37,14 +37,10 @@ final class Publisher {
         this.member = member;
     }
 
-    /**
-     * A round's file, to be written.
-     *
-     * @param bytes all of it
-     */
+    /** A round's encoded file, ready to write. */
     record Batch(OfferName name, byte[] bytes) {}
 
-    /** Remembers files of before, to delete them in time. */
+    /** Registers previously published files for deletion when they expire. */
     void remember(List<OfferName> files, long nowMillis) {
         files.stream()
                 .filter(name -> nowMillis - name.createdMillis() < EXPIRED_MILLIS)
@@ -52,10 +48,10 @@ final class Publisher {
     }
 
     /**
-     * What receivers with the same limits would accept of a round's groups.
+     * Encodes a round's groups, dropping any that a receiver with the same limits would reject.
      *
-     * @param createdMillis when it is published
-     * @return nothing if no group is left
+     * @param createdMillis publication time
+     * @return empty if no group is left
      */
     Optional<Batch> batch(int round, List<SharedGroup> groups, long createdMillis) {
         List<SharedGroup> some = groups.stream()
@@ -83,7 +79,7 @@ final class Publisher {
         storage.putOnce(file, batch.bytes());
     }
 
-    /** Publishes a file again of which a kill may have left nothing or a part, while anybody would draw of it. */
+    /** Rewrites a file that a crash left missing or truncated, unless it is too stale for peers to draw. */
     void complete(Batch batch, long nowMillis) {
         Path file = batch.name().path(swarm);
         boolean isDrawn = nowMillis - batch.name().createdMillis() <= 1000L * rules.stalenessSeconds();
@@ -93,7 +89,7 @@ final class Publisher {
         }
     }
 
-    /** Deletes own files that nobody draws any more, and now and then everybody's that are days old. */
+    /** Deletes this node's expired files, and periodically all buckets older than two days. */
     void clean(long nowMillis) {
         long expired = nowMillis
                 - 2000L * rules.stalenessSeconds()
@@ -103,7 +99,7 @@ final class Publisher {
         }
         if (roundsToCleaning-- <= 0 && !own.isEmpty()) {
             roundsToCleaning = ROUNDS_BETWEEN_CLEANINGS;
-            // Whose own clock is ahead would delete what all others are drawing from.
+            // Cap at the store's time: a fast local clock would delete buckets still in use.
             writtenMillis(own.getLast()).ifPresent(written -> cleanBuckets(Math.min(nowMillis, written)));
         }
     }
@@ -117,7 +113,7 @@ final class Publisher {
                     .filter(bucket -> Long.parseLong(bucket.getName()) < oldest)
                     .forEach(this::discard);
         } catch (RunException e) {
-            // The swarm can't be listed now; there is a next time.
+            // The listing failed; the next cleanup retries.
         }
     }
 
@@ -125,11 +121,11 @@ final class Publisher {
         try {
             storage.delete(path);
         } catch (RunException e) {
-            // Not ours to delete, or not now: its bucket is somebody's to delete in two days.
+            // Not permitted, or a transient failure. Some peer deletes the bucket in two days.
         }
     }
 
-    /** What is wrong with this machine's clock, as a file shows it that was just published. */
+    /** Returns a clock skew warning if the store's timestamp of a newly published file is far from local time. */
     Optional<String> clock(OfferName file) {
         OptionalLong written = writtenMillis(file);
         boolean isOff = written.isPresent()
@@ -149,7 +145,7 @@ final class Publisher {
         try {
             return storage.writtenMillis(file.path(swarm));
         } catch (RunException e) {
-            // The next file says it as well.
+            // A later cleanup reads the time from a newer file.
             return OptionalLong.empty();
         }
     }
@@ -182,12 +178,12 @@ final class Publisher {
                 groups.stream().map(group -> GroupHash.id(key, group)).toList());
     }
 
-    /** Makes the swarm's folder, if nobody has, for all. */
+    /** Creates the swarm's folder, writable by all, unless it exists. */
     void makeSwarm() {
         makeFolders(swarm);
     }
 
-    /** Up to the folder of all swarms, which is as its owner made it. */
+    /** Creates shared folders recursively, leaving the permissions of the root of all swarms unchanged. */
     private void makeFolders(Path folder) {
         if (!folder.equals(swarm.getParent().getParent()) && !storage.exists(folder)) {
             makeFolders(folder.getParent());
@@ -200,7 +196,7 @@ final class Publisher {
         try {
             storage.setPermission(folder, SHARED);
         } catch (RunException e) {
-            // Somebody else has made it at the same moment, and has opened it.
+            // Another user created it concurrently and set its permissions.
         }
     }
 }

@@ -9,7 +9,7 @@ import org.waggle.common.data.RejectedException;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
-/** Copies of refused files for people to look at, as REASON.NAME, until a number of bytes is reached. */
+/** Keeps copies of rejected files for inspection, named REASON.NAME, up to a total size. */
 final class Quarantine {
     private final SwarmFiles swarm;
     private final Storage storage;
@@ -29,7 +29,7 @@ final class Quarantine {
         }
     }
 
-    /** Keeps the file that was refused, or what is readable of it, if there is room. */
+    /** Copies a rejected file, truncated to the file size limit and the remaining space. */
     void keep(Drawn.Refused refused) {
         Path file = new Path(refused.file());
         String name = refused.reason().label() + "." + file.getName();
@@ -46,7 +46,7 @@ final class Quarantine {
                 bytes += content.get().length;
             }
         } catch (RunException | RejectedException e) {
-            // It can't be read any more, or there is no room: it is for people only, and was counted.
+            // Unreadable, or out of space. The copy is only diagnostic; the rejection was counted.
         }
     }
 }

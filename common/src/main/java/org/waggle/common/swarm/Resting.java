@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What could not be read, and isn't tried again for a while: the newest so many. */
+/** A bounded backoff list of unreadable files, which evicts the oldest entry. */
 final class Resting {
     /** Rounds before the next attempt. */
     static final int ROUNDS = 16;

@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.waggle.common.data.Seed;
 
-/** The numbers from 0 up to a bound, each once, in an order that follows from a seed (Fisher and Yates, as asked). */
+/** A seeded permutation of the integers in [0, bound), by a lazy Fisher-Yates shuffle. */
 final class SeededOrder implements Iterator<Integer> {
     private final int[] numbers;
     private final Seed seed;

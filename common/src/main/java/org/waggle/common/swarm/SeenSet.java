@@ -3,13 +3,13 @@ package org.waggle.common.swarm;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 
-/** The newest so many 64-bit names, in the order in which they came. */
+/** A bounded set of 64-bit hashes, which evicts the oldest entry. */
 final class SeenSet {
     static final int MOST = 50_000;
 
     private final LinkedHashSet<Long> names = new LinkedHashSet<>();
 
-    /** Adds a name; false if it was there. */
+    /** Adds a hash; returns false if it was already present. */
     boolean add(long name) {
         boolean isNew = names.add(name);
         if (names.size() > MOST) {

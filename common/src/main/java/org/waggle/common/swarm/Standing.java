@@ -3,13 +3,13 @@ package org.waggle.common.swarm;
 import java.util.Optional;
 
 /**
- * What a peer has given since it was last judged.
+ * A peer's reputation: its statistics since the counters were last reset.
  *
- * @param usable groups that could be used
- * @param refused groups and files that it signed and that were refused
- * @param benefits number of measured benefits
+ * @param usable number of usable groups
+ * @param refused number of rejected groups and files that it signed
+ * @param benefits number of benefit measurements
  * @param benefit their sum
- * @param mutedUntil first round in which it is listened to again; 0 if it always was
+ * @param mutedUntil first round in which it is no longer muted; 0 if it never was
  */
 record Standing(int usable, int refused, int benefits, double benefit, int mutedUntil) {
     static final Standing NEW = new Standing(0, 0, 0, 0, 0);
@@ -30,7 +30,7 @@ record Standing(int usable, int refused, int benefits, double benefit, int muted
         return new Standing(0, 0, 0, 0, until);
     }
 
-    /** Why it is to be muted now, if it is. */
+    /** Returns the reason to mute the peer now, if any. */
     Optional<String> harm(MuteRecipe mute) {
         if (usable == 0 && refused >= mute.after()) {
             return Optional.of("all %d groups and files that it signed were rejected".formatted(refused));
@@ -41,7 +41,7 @@ record Standing(int usable, int refused, int benefits, double benefit, int muted
                 : Optional.empty();
     }
 
-    /** The same from zero, once there was enough to judge by and nothing to say. */
+    /** Resets the counters that have collected enough observations without causing a mute. */
     Standing judged(MuteRecipe mute) {
         boolean isLong = usable + refused >= 2 * mute.after();
         boolean isMeasured = benefits >= mute.after();

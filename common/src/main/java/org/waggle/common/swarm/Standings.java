@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** The standing of the peers that gave something, and who isn't listened to. Keys cost nothing: few are remembered. */
+/** Tracks peers' reputations and mutes. The table is bounded, because anyone can generate new keys. */
 final class Standings {
     private static final int MOST = 4096;
 
@@ -15,9 +15,9 @@ final class Standings {
     private final Map<String, Standing> standings = new TreeMap<>();
 
     /**
-     * Nobody's yet.
+     * Creates an empty table.
      *
-     * @param own whose key is ours: other nodes and jobs that sign with it aren't judged
+     * @param own this job's fingerprint; nodes and jobs that share its key are never muted
      */
     Standings(MuteRecipe mute, String own) {
         this.mute = mute;
@@ -28,14 +28,14 @@ final class Standings {
         return standing(peer).mutedUntil() > round;
     }
 
-    /** How many aren't listened to. */
+    /** Returns the number of muted peers. */
     int muted(int round) {
         return (int) standings.values().stream()
                 .filter(standing -> standing.mutedUntil() > round)
                 .count();
     }
 
-    /** Changes what is known of a peer; says so if that mutes it. */
+    /** Updates a peer's reputation, and returns a log line if that mutes it. */
     Optional<String> change(String peer, int round, UnaryOperator<Standing> change) {
         if (peer.equals(own)) {
             return Optional.empty();

@@ -10,18 +10,13 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
-/**
- * The folder of a swarm as a reader finds it. Whatever of it can't be read costs no more than itself; only a folder
- * that can't be reached as a whole is an error.
- *
- * @param root the swarm's folder
- */
+/** Reads a swarm's folder. An unreadable entry does not affect the others; only an unreachable root is an error. */
 record SwarmFiles(Storage storage, Path root) {
-    /** Of one listing: with 10,000 peers and a round every five seconds a slot has 600. */
+    /** Maximum entries per listing. With 10,000 peers and a round every five seconds, a slot has 600. */
     static final int MOST_NAMES = 4096;
 
     /**
-     * What lies in a folder, at most {@link #MOST_NAMES}; nothing if it isn't there or can't be read.
+     * Lists up to {@link #MOST_NAMES} entries of a folder; empty if it is missing or unreadable.
      *
      * @throws RunException if the swarm's folder can't be reached
      */
@@ -35,10 +30,10 @@ record SwarmFiles(Storage storage, Path root) {
     }
 
     /**
-     * A file's first bytes; nothing if it isn't there, has none, or is a pipe, which would keep its reader for ever.
+     * Reads up to {@code most} bytes of a file. Returns empty if it is missing, empty or a pipe, which would block
+     * forever.
      *
-     * @param most how many are read at most
-     * @throws RejectedException if the store doesn't give it
+     * @throws RejectedException if the file is unreadable
      * @throws RunException if the swarm's folder can't be reached
      */
     Optional<byte[]> read(Path file, int most) throws RejectedException {

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import org.waggle.common.data.RejectedException;
 import org.waggle.common.data.Rejection;
 
-/** JSON of the swarm: snake case, nothing missing, nothing unknown. What strangers wrote is read within bounds. */
+/** The swarm's JSON: snake case, with no missing or unknown fields. Untrusted input is parsed with size limits. */
 final class SwarmJson {
     private static final int MAX_NAME_LENGTH = 64;
     private static final ObjectMapper OWN = mapper(StreamReadConstraints.defaults());

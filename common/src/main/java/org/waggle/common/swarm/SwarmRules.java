@@ -1,31 +1,31 @@
 package org.waggle.common.swarm;
 
-/** What a job says of the swarm that it joins: where it is, and what is believed of peers. */
+/** A job's swarm settings: the shared folder's location, and which peer data to accept. */
 public interface SwarmRules {
-    /** The folder, on any path that Hadoop knows; the same for all jobs that rules. */
+    /** Returns the shared folder, on any Hadoop file system; the same for all jobs of the swarm. */
     String path();
 
     /** Name of the swarm: a folder below {@link #path}. */
     String swarm();
 
-    /** Whose groups are looked at. */
+    /** Returns the trusted peers. */
     TrustRecipe trust();
 
-    /** Oldest groups of others that are looked at, in seconds since they were published. */
+    /** Returns the maximum age of a peer's group, in seconds since publication. */
     int stalenessSeconds();
 
-    /** What is done about questions that can't be verified. */
+    /** Returns how to handle problems that can't be verified. */
     Unverifiable unverifiable();
 
-    /** What a file of a peer may be at most. */
+    /** Returns the limits on peers' files. */
     PeerLimits limits();
 
-    /** When a peer isn't listened to for a while. */
+    /** Returns the settings for temporarily ignoring a peer. */
     MuteRecipe mute();
 
-    /** Whether completions are of use only with their summed log-probability under their sender. */
+    /** Returns whether completions must carry their total log-probability under the sender's policy. */
     boolean needsLogp();
 
-    /** Folder of a run whose record of drawn groups is repeated; empty for a run that meets others. */
+    /** Returns the folder of a run whose recorded draws are replayed; empty for a live exchange. */
     String replay();
 }

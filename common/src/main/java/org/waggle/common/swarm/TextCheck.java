@@ -11,11 +11,10 @@ import org.waggle.common.data.SharedGroup;
 import org.waggle.common.data.SharedGroup.SharedCompletion;
 
 /**
- * What must hold of a group by itself, whatever its task: sizes, characters, numbers. Special tokens that are spelled
- * out are text like any other: whether it survives the receiver's tokenizer is the tokenizer's to say.
+ * Task-independent validation of a group's sizes, characters and numbers. Spelled-out special tokens count as ordinary
+ * text here, and are left to the receiver's tokenizer.
  *
- * @param limits sizes
- * @param logpWanted whether the sender's log-probabilities must be there
+ * @param logpWanted whether the sender's log-probabilities are required
  */
 record TextCheck(PeerLimits limits, boolean logpWanted) {
     private static final int MOST_EXTRA = 64;

@@ -10,17 +10,17 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * Whose files are read.
+ * The peers whose files are read.
  *
- * @param everybody also those whom nobody knows
- * @param fingerprints of the others; copied
+ * @param everybody whether unknown peers are trusted too
+ * @param fingerprints the explicitly trusted peers; copied
  */
 record Trust(boolean everybody, Set<String> fingerprints) {
     Trust {
         fingerprints = new TreeSet<>(fingerprints);
     }
 
-    /** What a recipe says; reads the file that it names. */
+    /** Resolves a recipe's trust setting, reading its key file if it has one. */
     static Trust of(TrustRecipe recipe, Storage storage) {
         if (recipe instanceof TrustRecipe.Keys some) {
             return of(some.keys());
@@ -56,7 +56,7 @@ record Trust(boolean everybody, Set<String> fingerprints) {
         return keys;
     }
 
-    /** The same, and one more. */
+    /** Returns a copy that trusts one more peer. */
     Trust and(String fingerprint) {
         Set<String> more = new TreeSet<>(fingerprints);
         more.add(fingerprint);

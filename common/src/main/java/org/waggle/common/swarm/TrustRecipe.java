@@ -6,16 +6,16 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Resource;
 
-/** Whose groups are looked at, of those who meet in a folder. What they say is checked all the same. */
+/** Selects the peers whose groups are read from a shared folder. Their data is still validated. */
 public sealed interface TrustRecipe extends Component {
-    /** A public key as people pass it on: 64 hexadecimal digits, what {@code waggle swarm-key} prints. */
+    /** The pattern of a public key: 64 hexadecimal digits, as {@code waggle swarm-key} prints it. */
     String KEY = "[0-9a-f]{64}";
 
-    /** Whoever signs. */
+    /** Trusts any peer with a valid signature. */
     @Doc("Accepts any peer with a valid signature, including unknown peers.")
     record Any() implements TrustRecipe {}
 
-    /** Some keys. */
+    /** Trusts the given keys. */
     @Doc("Accepts peers with the given public keys.")
     record Keys(
             @Doc("Public keys of 64 hexadecimal digits, as printed by waggle swarm-key.")
@@ -28,7 +28,7 @@ public sealed interface TrustRecipe extends Component {
         }
     }
 
-    /** The keys of a file. */
+    /** Trusts the keys listed in a file. */
     @Doc("Accepts peers whose public keys are listed in a file.")
     record Listed(
             @Resource(Resource.Kind.DRIVER)

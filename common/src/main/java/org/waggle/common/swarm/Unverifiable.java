@@ -1,9 +1,9 @@
 package org.waggle.common.swarm;
 
-/** What is done about questions of peers that no task of ours can tell to be its own. */
+/** How to handle peers' problems that no local task can verify. */
 public enum Unverifiable {
-    /** They count as wrong. */
+    /** Rejects them. */
     REFUSE,
-    /** They are believed. */
+    /** Accepts them unverified. */
     ACCEPT
 }

@@ -1,6 +1,4 @@
-/**
- * Jobs that meet in a folder: signed files of shared groups, the checks before any is believed, and draws from them.
- */
+/** Rollout sharing between jobs through a folder: publishing, validating and sampling signed files of groups. */
 @NullMarked
 package org.waggle.common.swarm;
 

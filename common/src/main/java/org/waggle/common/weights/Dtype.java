@@ -2,7 +2,7 @@ package org.waggle.common.weights;
 
 import java.util.Arrays;
 
-/** Types of numbers in a safetensors file; the names are the format's. */
+/** The element types of safetensors, under the format's names. */
 public enum Dtype {
     /** IEEE double precision. */
     F64(8),
@@ -10,7 +10,7 @@ public enum Dtype {
     F32(4),
     /** IEEE half precision. */
     F16(2),
-    /** The upper half of a single precision number. */
+    /** The bfloat16 type: the upper 16 bits of a float32. */
     BF16(2),
     /** Eight bits, five of them exponent. */
     F8_E5M2(1),

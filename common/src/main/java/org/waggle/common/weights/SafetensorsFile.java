@@ -12,8 +12,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * A safetensors file open for reading: its header is checked at once, tensors are read by byte range. Reads at given
- * places are independent of each other, so several threads may read.
+ * An open safetensors file. The header is validated on opening, and tensors are read by byte range. Reads are
+ * positional, and therefore thread-safe.
  */
 public final class SafetensorsFile implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -35,7 +35,7 @@ public final class SafetensorsFile implements Closeable {
      * @param begin first byte, counted from the first byte of the first tensor
      */
     public record Entry(TensorSpec spec, long begin) {
-        /** The byte after its last. */
+        /** Returns the exclusive end offset. */
         public long end() {
             return begin + spec.bytes();
         }
@@ -65,7 +65,7 @@ public final class SafetensorsFile implements Closeable {
     }
 
     /**
-     * One tensor's place.
+     * Looks up a tensor's entry.
      *
      * @throws RunException if the file has no tensor of that name
      */

@@ -32,7 +32,7 @@ import org.waggle.common.weights.SafetensorsFile.Entry;
  */
 record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry> entries) {
     private static final int LENGTH_BYTES = 8;
-    /** Bytes that are read at most: some 300,000 tensors. The format allows 100,000,000. */
+    /** Maximum header size in bytes, enough for about 300,000 tensors. The format allows 100,000,000 bytes. */
     private static final long LARGEST = 1 << 25;
 
     private static final LastParsed<SafetensorsHeader> HEADER = new LastParsed<>();
@@ -66,7 +66,7 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
         return new SafetensorsHeader(begin, end, entries);
     }
 
-    /** A header for tensors one after the other, padded so that the first begins at a multiple of 8. */
+    /** Encodes a header for consecutive tensors, padded so that the data is 8-byte aligned. */
     static byte[] write(List<TensorSpec> tensors) {
         ObjectNode root = JSON.createObjectNode();
         root.putObject(METADATA).put("format", "pt");

@@ -9,8 +9,8 @@ import org.waggle.common.storage.ChecksummedOutput;
 import org.waggle.common.storage.Storage;
 
 /**
- * Writes a safetensors file as transformers, vLLM and others read it: the header first, then the tensors' bytes in the
- * order in which they were announced. Closed before it is finished, it removes the file.
+ * Writes a safetensors file that transformers, vLLM and others can read: the header, then the tensors' bytes in their
+ * declared order. Closing an unfinished writer discards the file.
  */
 public final class SafetensorsWriter implements Closeable {
     private final ChecksummedOutput out;
@@ -24,11 +24,11 @@ public final class SafetensorsWriter implements Closeable {
     }
 
     /**
-     * Begins a file, in place of one of that name, and writes its header.
+     * Starts a file that will replace any existing one, and writes its header.
      *
      * @param folder the checkpoint's folder
-     * @param name path within it, with {@code /}
-     * @param tensors what will be written, in that order; names differ
+     * @param name path within it, separated by {@code /}
+     * @param tensors in writing order, with distinct names
      */
     public static SafetensorsWriter create(Storage storage, Path folder, String name, List<TensorSpec> tensors) {
         byte[] header = SafetensorsHeader.write(tensors);
@@ -53,9 +53,9 @@ public final class SafetensorsWriter implements Closeable {
     }
 
     /**
-     * Closes the file for good.
+     * Commits the file.
      *
-     * @throws IllegalStateException if fewer bytes were written than announced
+     * @throws IllegalStateException if fewer bytes were written than declared
      */
     public ChecksummedFile finish() {
         if (out.bytes() != expected) {

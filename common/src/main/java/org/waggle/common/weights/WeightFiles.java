@@ -18,9 +18,8 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
 /**
- * Weights in Hugging Face layout: one file, such as {@code model.safetensors}, or several beside each other with an
- * index. Values come as float32, widened exactly, through a buffer of 1 MiB, whatever the size of the files. Several
- * threads may read.
+ * Reads weights in Hugging Face layout: one file, such as {@code model.safetensors}, or shards with an index. Values
+ * are converted losslessly to float32 through a 1 MiB buffer, whatever the file size. Reads are thread-safe.
  */
 public final class WeightFiles implements Closeable {
     /** Name of the file with a model's weights. */
@@ -32,7 +31,7 @@ public final class WeightFiles implements Closeable {
     /** A critic's value head. In a subfolder, as vLLM loads every safetensors file beside a model without an index. */
     public static final String CRITIC = "critic/critic.safetensors";
 
-    /** What the name of the index ends in, behind that of the file, if there are several instead of it. */
+    /** The suffix that turns a weight file's name into that of its shard index. */
     public static final String INDEX = ".index.json";
 
     private static final String WEIGHT_MAP = "weight_map";
@@ -54,11 +53,11 @@ public final class WeightFiles implements Closeable {
     }
 
     /**
-     * Opens weights; files are opened when they are first needed.
+     * Opens weights. Their files are opened lazily.
      *
-     * @param single the file that there is if there is one; where it is missing, several beside it are looked for. An
-     *     index under another name, as a variant has it, is opened by its own path.
-     * @throws RunException if there are neither weights nor an index, or the index is damaged
+     * @param single the unsharded file; if it is missing, its shard index is used. For an index with another name, such
+     *     as a variant's, pass the index's path.
+     * @throws RunException if the index is damaged; missing weights fail on first access
      */
     public static WeightFiles open(Storage storage, Path single) {
         Path index = index(single);
@@ -162,10 +161,10 @@ public final class WeightFiles implements Closeable {
     }
 
     /**
-     * Reads a run of a tensor's values.
+     * Reads a contiguous range of a tensor's values.
      *
-     * @param first index of the first value, the tensor's rows one after the other
-     * @param target where they go, from index {@code from} to {@code to}, exclusive
+     * @param first row-major index of the first value
+     * @param target filled from index {@code from} to {@code to}, exclusive
      */
     public void read(String tensor, long first, float[] target, int from, int to) {
         SafetensorsFile file = file(tensor);

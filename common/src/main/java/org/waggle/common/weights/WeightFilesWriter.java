@@ -14,8 +14,8 @@ import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 
 /**
- * Writes what {@link WeightFiles} reads: one file, or several with an index where one would be too large. Bytes come in
- * the order in which the tensors were announced. Closed before it is finished, it removes the file begun last.
+ * Writes weights for {@link WeightFiles}: one file, or shards with an index if it would be too large. Bytes must follow
+ * the tensors' declared order. Closing an unfinished writer discards the current shard.
  */
 public final class WeightFilesWriter implements Closeable {
     /** Largest file in bytes, unless a single tensor is larger. */
@@ -39,12 +39,12 @@ public final class WeightFilesWriter implements Closeable {
     }
 
     /**
-     * Begins the weights of a model or an adapter.
+     * Creates a writer for a model's or an adapter's weights.
      *
      * @param folder the checkpoint's folder
-     * @param name path of the file within it, if one is enough
-     * @param tensors what will be written, in that order
-     * @param largestFileBytes a file is closed before it would be larger
+     * @param name path of the unsharded file within it
+     * @param tensors in writing order
+     * @param largestFileBytes maximum shard size, unless a single tensor is larger
      */
     public static WeightFilesWriter create(
             Storage storage, Path folder, String name, List<TensorSpec> tensors, long largestFileBytes) {
@@ -64,9 +64,9 @@ public final class WeightFilesWriter implements Closeable {
     }
 
     /**
-     * Closes the files for good, and writes the index if there are several.
+     * Commits the files, and writes the index if there are several.
      *
-     * @throws IllegalStateException if fewer bytes were written than announced
+     * @throws IllegalStateException if fewer bytes were written than declared
      */
     public List<ChecksummedFile> finish() {
         closeCurrent();

@@ -7,7 +7,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.waggle.common.data.BFloat16;
 
-/** Numbers of a file as float32: every one of the narrower types is one exactly. */
+/** Converts stored F32, BF16 and F16 values losslessly to float32. */
 final class Widening {
     private static final Set<Dtype> TYPES = EnumSet.of(Dtype.F32, Dtype.BF16, Dtype.F16);
     private static final int HALF_FRACTION_BITS = 10;
@@ -22,7 +22,7 @@ final class Widening {
         return TYPES.contains(dtype);
     }
 
-    /** Widens what remains of a buffer, little-endian numbers of a type, into an array from a place on. */
+    /** Converts a buffer's remaining little-endian values into {@code target}, starting at index {@code from}. */
     static void widen(Dtype dtype, ByteBuffer source, float[] target, int from) {
         ByteBuffer ordered = source.order(ByteOrder.LITTLE_ENDIAN);
         if (dtype == Dtype.F32) {

@@ -1,4 +1,4 @@
-/** Tensors in safetensors files, one or several with an index. */
+/** Reads and writes safetensors files, single or sharded with an index. */
 @NullMarked
 package org.waggle.common.weights;
 
