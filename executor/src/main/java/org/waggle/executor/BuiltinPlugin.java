@@ -118,7 +118,7 @@ import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
 
-/** The components that come with Waggle, by axis and name. */
+/** Registers the built-in components by extension point and name. */
 public final class BuiltinPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

@@ -1,4 +1,4 @@
-/** What runs on a worker, without knowing Spark: generation, rewards, gradients, the optimizer. */
+/** Worker code that does not depend on Spark: generation, rewards, gradients and the optimizer. */
 @NullMarked
 package org.waggle.executor;
 

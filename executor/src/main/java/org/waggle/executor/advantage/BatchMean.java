@@ -10,12 +10,12 @@ import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Reward minus the mean of the whole batch, divided by the batch's deviation:
+ * Reward minus the batch mean, divided by the batch's standard deviation:
  *
  * <pre>A_i = (r_i - mean r) / (std r + epsilon)</pre>
  *
- * Paper: REINFORCE++ (arXiv:2501.03262, equation 8), without its KL penalty in the reward: an objective's
- * {@code kl-coefficient} has that.
+ * Paper: REINFORCE++ (arXiv:2501.03262, equation 8), without its KL penalty in the reward; use the objective's
+ * {@code kl-coefficient} instead.
  */
 @Doc("Normalizes rewards by the batch mean and standard deviation (REINFORCE++).")
 public record BatchMean(
@@ -31,7 +31,7 @@ public record BatchMean(
         return standardized(Moments.ofRewards(batch.groups()));
     }
 
-    /** Without a batch, a group is compared with itself. */
+    /** Uses the group's own statistics when the estimator was not fitted to a batch. */
     @Override
     public double[] advantages(double[] rewards) {
         return standardized(Moments.of(rewards)).advantages(rewards);

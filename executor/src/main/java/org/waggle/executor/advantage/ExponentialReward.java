@@ -7,13 +7,13 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.SequenceAdvantage;
 
 /**
- * How much a completion is imitated, by its reward alone:
+ * A completion's SFT weight, computed from its reward alone:
  *
  * <pre>A_i = min(exp(r_i / temperature), largest)</pre>
  *
- * Paper: advantage-weighted regression (arXiv:1910.00177) as "Preference Fine-Tuning of LLMs Should Leverage
- * Suboptimal, On-Policy Data" (arXiv:2404.14367) writes it, without a baseline. It has no temperature for rewards from
- * 0 to 1; at 0.5 a right completion weighs 7 times as much as a wrong one.
+ * Paper: advantage-weighted regression (arXiv:1910.00177), in the baseline-free form of "Preference Fine-Tuning of LLMs
+ * Should Leverage Suboptimal, On-Policy Data" (arXiv:2404.14367). That paper gives no temperature for rewards from 0 to
+ * 1. At 0.5, a correct completion weighs 7 times as much as an incorrect one.
  */
 @Doc("A positive weight that grows exponentially with the reward, for weighted SFT (AWR).")
 public record ExponentialReward(
@@ -22,7 +22,7 @@ public record ExponentialReward(
 
         @Default("20") @Doc("Maximum weight, > 0.") double largest)
         implements SequenceAdvantage {
-    /** Checks the numbers. */
+    /** Validates the settings. */
     public ExponentialReward {
         Check.that(temperature > 0 && Double.isFinite(temperature), "temperature", temperature, "must be > 0");
         Check.that(largest > 0 && Double.isFinite(largest), "largest", largest, "must be > 0");

@@ -15,24 +15,25 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.gradient.ReferenceLogRatios;
 
 /**
- * What came of each token against what the critic V expected. Only the T trained tokens are time steps, so the
- * observations of an episode neither discount nor decay. A turn's reward comes with its last token, and the rest of the
- * reward with the last of all:
+ * Generalized advantage estimation: each token's return relative to the prediction of the critic V. Only the T trained
+ * tokens are time steps, so an episode's observations cause no discounting or decay. A turn's reward is assigned to its
+ * last token, and the remaining reward to the final token:
  *
  * <pre>
  * d_t = r_t + gamma V_(t+1) - V_t, with V_T = 0
  * A_t = d_t + gamma lambda A_(t+1)
  * </pre>
  *
- * The critic learns A_t + V_t. Over the batch, advantages are then brought to mean 0 and deviation 1.
+ * The critic's target is A_t + V_t. If {@code whitened}, advantages are then normalized to mean 0 and standard
+ * deviation 1 over the batch.
  *
- * <p>With a KL coefficient β, each r_t also has the term -β (log π - log π_ref) of its token, as in InstructGPT
+ * <p>With a KL coefficient β, each r_t also includes its token's -β (log π - log π_ref), as in InstructGPT
  * (arXiv:2203.02155, equation 2) and TÜLU 3 (arXiv:2411.15124). With an initial critic, V is a frozen reward model's
- * score of the text before the token plus the value head's output. It therefore starts as a separate value model would
- * that is initialized from the reward model, and the head learns the correction.
+ * score of the text before the token, plus the value head's output. So V starts out like a separate value model
+ * initialized from the reward model, and the head learns the correction.
  *
- * <p>Papers: generalised advantage estimation (arXiv:1506.02438, equation 16); PPO (arXiv:1707.06347, equation 11). A
- * completion that was cut off counts as ended, as in other trainers of language models.
+ * <p>Papers: GAE (arXiv:1506.02438, equation 16); PPO (arXiv:1707.06347, equation 11). A truncated completion is
+ * treated as terminal, as in other LLM trainers.
  */
 @Doc("Generalized advantage estimation (GAE). Requires an objective with a critic.")
 public record GeneralizedAdvantage(
@@ -56,7 +57,7 @@ public record GeneralizedAdvantage(
         implements AdvantageEstimator {
     private static final double EPSILON = 1e-8;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public GeneralizedAdvantage {
         Check.that(gamma > 0 && gamma <= 1, "gamma", gamma, "must be in (0, 1]");
         Check.that(lambda >= 0 && lambda <= 1, "lambda", lambda, "must be in [0, 1]");
@@ -147,7 +148,7 @@ public record GeneralizedAdvantage(
         return new Whitened(this, all.mean(), all.deviation() + EPSILON);
     }
 
-    /** The same advantages less a mean, divided by a number; the critic doesn't see that. */
+    /** Normalizes the advantages with batch statistics. The critic's targets are not normalized. */
     private record Whitened(GeneralizedAdvantage of, double mean, double divisor) implements AdvantageEstimator {
         @Override
         public boolean usesCritic() {

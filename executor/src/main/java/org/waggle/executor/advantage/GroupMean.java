@@ -11,13 +11,13 @@ import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Reward minus the mean of its group, divided by its group's deviation or not:
+ * Reward minus the group mean, optionally divided by the group's standard deviation:
  *
  * <pre>A_i = (r_i - mean r) / (std r + epsilon)    or    A_i = r_i - mean r</pre>
  *
- * Papers: GRPO (arXiv:2402.03300, section 4.1.2) divides; Dr. GRPO (arXiv:2503.20783, section 3.2) doesn't. Which
- * deviation GRPO means is not said: TRL and verl take the sample's (divisor n - 1), others the population's (divisor
- * n). A group of one compares with nothing and has advantage 0.
+ * Papers: GRPO (arXiv:2402.03300, section 4.1.2) divides; Dr. GRPO (arXiv:2503.20783, section 3.2) doesn't. GRPO does
+ * not specify which standard deviation: TRL and verl use the sample's (divisor n - 1), others the population's (divisor
+ * n). A group of one has advantage 0.
  */
 @Doc("Group-relative advantage: reward minus the group mean, optionally divided by the group's standard"
         + " deviation (GRPO).")
@@ -30,13 +30,13 @@ public record GroupMean(
         @Default("1e-4") @Doc("Added to the standard deviation, > 0; TRL uses 1e-4. Ignored if divide-by-std is none.")
         double epsilon)
         implements SequenceAdvantage {
-    /** What is divided by. */
+    /** The standard deviation that scales the advantages. */
     public enum Deviation {
-        /** Nothing. */
+        /** No scaling. */
         NONE,
-        /** The root of the squared distances over n - 1. */
+        /** The group's sample standard deviation (divisor n - 1). */
         SAMPLE,
-        /** The root of the squared distances over n. */
+        /** The group's population standard deviation (divisor n). */
         POPULATION,
         /** As {@link #SAMPLE}, over the whole batch. */
         BATCH

@@ -12,12 +12,11 @@ import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Another estimator's advantages, of which only the tokens count that say most: those of highest |A| H, with the
- * advantage A and the entropy H of the policy that sampled, among all tokens that the step trains on. The share grows
- * evenly from step to step.
+ * Wraps an estimator and trains only on the step's selected tokens with the highest |A| H, where A is the advantage and
+ * H the sampling policy's entropy. The fraction kept changes linearly over the phase.
  *
- * <p>Paper: D³S (arXiv:2509.22115), the token level. What its shares are isn't published; ours are a guess. A loss that
- * is a mean over tokens is one over those that count. Equal values at the limit all count.
+ * <p>Paper: D³S (arXiv:2509.22115), token-level selection. Its fractions are not published, so the defaults are a
+ * guess. A token-mean loss averages over the kept tokens only. All ties at the threshold are kept.
  */
 @Doc("Wraps an estimator and keeps only the selected tokens with the highest |advantage| × entropy (D3S).")
 public record InformativeTokens(
@@ -29,7 +28,7 @@ public record InformativeTokens(
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
         implements AdvantageEstimator {
-    /** Checks the shares. */
+    /** Validates the fractions. */
     public InformativeTokens {
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");
         Check.that(lastShare > 0 && lastShare <= 1, "last-share", lastShare, "must be in (0, 1]");
@@ -57,7 +56,7 @@ public record InformativeTokens(
         return new Above(batch.trainedQuantile(1 - share, group -> values(fitted, group)), fitted);
     }
 
-    /** Without a batch there is nothing to compare with, and every token counts. */
+    /** Keeps every token, because there is no threshold until the estimator is fitted to a batch. */
     @Override
     public float[][] estimate(ScoredGroup group) {
         return advantage.estimate(group);

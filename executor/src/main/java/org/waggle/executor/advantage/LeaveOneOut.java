@@ -15,8 +15,8 @@ import org.waggle.executor.gradient.ReferenceLogRatios;
  *
  * <pre>A_i = r_i - Σ_{j≠i} r_j / (n - 1) = (n r_i - Σ_j r_j) / (n - 1)</pre>
  *
- * Paper: RLOO (Ahmadian et al., arXiv:2402.14740). A group of one compares with nothing and has advantage 0. With a KL
- * coefficient β, each reward first loses β Σ_t (log π - log π_ref) over its trained tokens.
+ * Paper: RLOO (Ahmadian et al., arXiv:2402.14740). A group of one has advantage 0. With a KL coefficient β, the penalty
+ * β Σ_t (log π - log π_ref) over the trained tokens is first subtracted from each reward.
  */
 @Doc("Reward minus the mean reward of the group's other completions (RLOO).")
 public record LeaveOneOut(
@@ -29,7 +29,7 @@ public record LeaveOneOut(
                 klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
     }
 
-    /** Has no KL penalty. */
+    /** RLOO without a KL penalty. */
     public LeaveOneOut() {
         this(0);
     }

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.SequenceAdvantage;
 
-/** 1 for every token whatever the reward: what is selected is imitated, as in RAFT (arXiv:2304.06767). */
+/**
+ * An advantage of 1 for every token, which amounts to SFT on the selected completions, as in RAFT (arXiv:2304.06767).
+ */
 @Doc("A constant advantage of 1, which amounts to SFT on the selected completions.")
 public record NoAdvantage() implements SequenceAdvantage {
     @Override

@@ -13,8 +13,8 @@ import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Reward minus the mean of all rewards of the phase so far, divided by their deviation; those of the step count. The
- * baseline of REINFORCE in "Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data"
+ * Normalizes rewards by the mean and standard deviation of all rewards in the phase so far, including the current step.
+ * This is the REINFORCE baseline of "Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data"
  * (arXiv:2404.14367).
  */
 @Doc("Normalizes rewards by their running mean and standard deviation over the phase.")
@@ -23,7 +23,7 @@ public record RunningMean() implements SequenceAdvantage {
     private static final String MEAN = "mean";
     private static final String SQUARES = "squares";
 
-    /** Of the phase so far, those of a step included. */
+    /** Returns the reward moments of the phase so far, including this batch. */
     private static Moments seen(List<GroupSummary> batch, StepContext context) {
         SortedMap<String, Double> before = context.state();
         return new Moments(
@@ -45,7 +45,7 @@ public record RunningMean() implements SequenceAdvantage {
         return new TreeMap<>(Map.of(COUNT, rewards.count(), MEAN, rewards.mean(), SQUARES, rewards.squares()));
     }
 
-    /** Without a step there is nothing to compare with. */
+    /** Returns the raw rewards, because there are no statistics until the estimator is fitted to a batch. */
     @Override
     public double[] advantages(double[] rewards) {
         return rewards.clone();

@@ -7,17 +7,17 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.SequenceAdvantage;
 
 /**
- * One weight for right completions and another for wrong ones, without a baseline:
+ * One weight for correct completions and another for incorrect ones, without a baseline:
  *
- * <pre>A_i = right if r_i > threshold, else -wrong</pre>
+ * <pre>{@code A_i = right if r_i > threshold, else -wrong}</pre>
  *
- * <p>Paper: "The Surprising Effectiveness of Negative Reinforcement" (arXiv:2506.01347), which calls 0.1 and 1
- * W-REINFORCE, 1 and 0 positive sample reinforcement (PSR), and 0 and 1 negative sample reinforcement (NSR). We differ
- * in that completions of weight 0 still count where an objective averages: else a step grows as its kind of completions
- * becomes rare. The selector {@code above-threshold} leaves out the wrong ones.
+ * <p>Paper: "The Surprising Effectiveness of Negative Reinforcement" (arXiv:2506.01347), which calls the weights (0.1,
+ * 1) W-REINFORCE, (1, 0) positive sample reinforcement (PSR), and (0, 1) negative sample reinforcement (NSR). Unlike in
+ * the paper, completions of weight 0 still count in the objective's average; otherwise the step would grow as the
+ * weighted completions become rare. To drop incorrect completions, use the selector {@code above-threshold}.
  *
- * <p>Where each completion serves a single update, all weights of one sum have the same expected gradient, as the
- * expected gradient of log-probabilities is 0. What they do differently shows in several updates a step.
+ * <p>If each completion is used in a single update, all weight pairs with the same sum have the same expected gradient,
+ * because the expected gradient of log-probabilities is 0. Their differences show with several updates per step.
  */
 @Doc("Fixed advantages: positive for correct completions, negative for incorrect ones (W-REINFORCE).")
 public record SignWeighted(
@@ -30,7 +30,7 @@ public record SignWeighted(
         @Default("0.5") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements SequenceAdvantage {
-    /** Checks every range. */
+    /** Validates the settings. */
     public SignWeighted {
         Check.that(right >= 0 && Double.isFinite(right), "right", right, "must be >= 0");
         Check.that(wrong >= 0 && Double.isFinite(wrong), "wrong", wrong, "must be >= 0");

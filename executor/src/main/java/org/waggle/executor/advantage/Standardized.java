@@ -3,7 +3,7 @@ package org.waggle.executor.advantage;
 import java.util.Arrays;
 import org.waggle.common.spi.SequenceAdvantage;
 
-/** Reward minus a mean, divided by a number that both come from elsewhere. */
+/** Computes {@code (reward - mean) / divisor} with precomputed statistics. */
 record Standardized(double mean, double divisor) implements SequenceAdvantage {
     @Override
     public double[] advantages(double[] rewards) {

@@ -13,12 +13,12 @@ import org.waggle.common.spi.Batch;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Another estimator's advantages, but 0 for tokens whose entropy lies below a quantile of the whole batch: only where
- * the policy could have gone several ways is it changed.
+ * Wraps an estimator and zeroes the advantage of tokens whose entropy is below a quantile of the batch, so that the
+ * policy is trained only where it was uncertain.
  *
- * <p>An objective's first term is proportional to the advantage, so these tokens leave it; they still count where it is
- * averaged, and in penalties. Entropies are those of the policy that sampled, so every update of a step takes the same
- * tokens. Paper: "Beyond the 80/20 Rule" (arXiv:2506.01939, section 5), with a share of 0.2.
+ * <p>These tokens drop out of the policy-gradient term, which is proportional to the advantage, but still count in its
+ * denominator and in penalties. Entropies come from the sampling policy, so all updates of a step use the same tokens.
+ * Paper: "Beyond the 80/20 Rule" (arXiv:2506.01939, section 5), which keeps a fraction of 0.2.
  */
 @Doc("Wraps an estimator and zeroes the advantage of all but the batch's highest-entropy tokens.")
 public record TopEntropyTokens(
@@ -27,7 +27,7 @@ public record TopEntropyTokens(
 
         @Default("group-mean") @Doc("Advantage estimator.") AdvantageEstimator advantage)
         implements AdvantageEstimator {
-    /** Checks the share. */
+    /** Validates the fraction. */
     public TopEntropyTokens {
         Check.that(share > 0 && share < 1, "share", share, "must be in (0, 1)");
     }
@@ -52,7 +52,7 @@ public record TopEntropyTokens(
         return new Above(batch.entropyQuantile(1 - share), advantage.fittedTo(batch, context));
     }
 
-    /** Without a batch there is nothing to compare with, and every token keeps its advantage. */
+    /** Keeps every token's advantage, because there is no threshold until the estimator is fitted to a batch. */
     @Override
     public float[][] estimate(ScoredGroup group) {
         return advantage.estimate(group);

@@ -13,11 +13,12 @@ import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Draws further completions of a problem, round by round, until it has enough right and enough wrong ones. What was
- * drawn for a problem is one group, so an advantage compares with all of it.
+ * Samples more completions for a problem, round by round, until it has enough correct and incorrect ones. All of a
+ * problem's completions form one group, so advantages are relative to all rounds.
  *
- * <p>Paper: Reinforce-Ada (arXiv:2510.04996), whose balanced form of n completions to train on wants n / 2 of each
- * kind; its positive-focused form wants 1 right one and 0 wrong ones. A completion without a reward is of neither kind.
+ * <p>Paper: Reinforce-Ada (arXiv:2510.04996). To train on n completions, its balanced variant requires n / 2 of each
+ * kind; its positive-focused variant requires 1 correct and 0 incorrect ones. A completion without a reward counts as
+ * neither.
  */
 @Doc("Samples in rounds until each prompt has enough correct and incorrect completions (Reinforce-Ada).")
 public record AdaptiveSampling(
@@ -36,7 +37,7 @@ public record AdaptiveSampling(
         @Default("0.7") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements Allocator {
-    /** Checks every range. */
+    /** Validates the settings. */
     public AdaptiveSampling {
         Check.that(right >= 0, "right", right, "must be >= 0");
         Check.that(wrong >= (right == 0 ? 1 : 0), "wrong", wrong, "must be >= 0, and >= 1 if right is 0");

@@ -11,11 +11,11 @@ import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Draws further problems of the step until enough groups have rewards that differ. Paper: dynamic sampling in DAPO
- * (arXiv:2503.14476, section 3.2); the selector {@code drop-zero-variance} leaves out the other groups.
+ * Samples more of the step's problems until enough groups have nonzero reward variance. Paper: dynamic sampling in DAPO
+ * (arXiv:2503.14476, section 3.2). The selector {@code drop-zero-variance} drops the other groups.
  *
- * <p>Each round draws as many problems as are likely to give what is lacking, by the share that differed so far; so a
- * step may have a few groups more than were asked for.
+ * <p>Each round estimates how many problems it needs from the fraction of such groups so far, so a step may slightly
+ * exceed the target.
  */
 @Doc("Samples more prompts until enough groups have nonzero reward variance (DAPO's dynamic sampling).")
 public record DynamicSampling(
@@ -49,7 +49,7 @@ public record DynamicSampling(
         if (lacking <= 0) {
             return List.of();
         }
-        // Where none differed so far, all that were drawn are tried again.
+        // If no group has had any variance yet, estimate the rate as if one had.
         long likely = before == 0 ? lacking : (lacking * before + Math.max(1, differing) - 1) / Math.max(1, differing);
         int end = (int) Math.min(problems, before + likely);
         return IntStream.range(before, end)

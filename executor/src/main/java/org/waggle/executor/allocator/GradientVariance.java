@@ -14,16 +14,17 @@ import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Draws a few completions of every problem first, then more where they lower the variance of the gradient most. Of N
- * further ones, problem i gets
+ * Samples a few pilot completions per problem, then more where they reduce gradient variance most. Of N additional
+ * completions, problem i gets
  *
  * <pre>n_i = N g_i / Σ g,  g_i = G_i / sqrt(p_i + alpha / p_i^(beta - 1))</pre>
  *
- * with the share p_i of its first completions that are right and the mean norm G_i of their gradients. So hard problems
- * get more, but hopeless ones nothing. What was drawn first is trained on too, as the policy hasn't changed.
+ * where p_i is the fraction of its pilot completions that are correct, and G_i is the mean gradient norm of the correct
+ * ones. So hard problems get more, but unsolved ones get none. Pilot completions are trained on too, since the policy
+ * has not changed.
  *
- * <p>Paper: GVM (arXiv:2505.02391, equation 9), whose code also takes the gradient of the log-probability by the last
- * layer only. Whole numbers come from the largest remainders.
+ * <p>Paper: GVM (arXiv:2505.02391, equation 9), whose code also differentiates the log-probability with respect to the
+ * last layer only. Counts are rounded by the largest remainder method.
  */
 @Doc("Samples a pilot group per prompt, then allocates more completions to minimize gradient variance (GVM).")
 public record GradientVariance(
@@ -44,7 +45,7 @@ public record GradientVariance(
         @Default("0") @Doc("Reward above which a completion is correct.")
         double threshold)
         implements Allocator {
-    /** Checks every range. */
+    /** Validates the settings. */
     public GradientVariance {
         Check.that(probe >= 1, "probe", probe, "must be >= 1");
         Check.that(samples >= 1, "samples", samples, "must be >= 1");
@@ -94,7 +95,7 @@ public record GradientVariance(
         return norm / Math.sqrt(share + alpha / Math.pow(share, beta - 1));
     }
 
-    /** Whole numbers that add up to a total in the proportion of the gains; all 0 if the gains are. */
+    /** Splits {@code total} into integers proportional to the gains. Returns all zeros if all gains are 0. */
     static int[] shares(double[] gains, int total) {
         double sum = Arrays.stream(gains).sum();
         int[] shares = new int[gains.length];

@@ -11,12 +11,13 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
 /**
- * What another composer says, weighed by length: with n tokens of L that the sampler allows and {@code f = (1 - cos(π n
+ * Shapes another composer's reward by length. With n sampled tokens, the sampler's limit L and {@code f = (1 - cos(π n
  * / L)) / 2},
  *
- * <pre>r' = 2 f r where r >= threshold,    -f below,    too-long where n = L</pre>
+ * <pre>{@code r' = 2 f r where r >= threshold,    -f below,    too-long where n = L}</pre>
  *
- * so thinking longer pays where it leads to something, and costs where it doesn't. Paper: Light-IF (arXiv:2508.03178).
+ * so longer reasoning is rewarded in correct completions and penalized in incorrect ones. Paper: Light-IF
+ * (arXiv:2508.03178).
  */
 @Doc("Cosine length shaping: rewards length in correct completions and penalizes it in incorrect ones.")
 public record CosineLength(
@@ -29,7 +30,7 @@ public record CosineLength(
         @Default("weighted-sum") @Doc("Composer that computes the reward before length shaping.")
         Composer composer)
         implements Composer {
-    /** Checks the numbers. */
+    /** Validates the settings. */
     public CosineLength {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(Double.isFinite(tooLong), "too-long", tooLong, "must be finite");

@@ -10,12 +10,12 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Reward = Σ v_i × channel_i, with the direction v that the task {@code directional} gave the problem. Channels that it
- * isn't about don't count. Paper: Directional Preference Alignment (arXiv:2402.18571).
+ * Reward = Σ v_i × channel_i, where v is the direction that the task {@code directional} assigned to the problem.
+ * Channels without a weight in v are ignored. Paper: Directional Preference Alignment (arXiv:2402.18571).
  */
 @Doc("Sums the reward channels with the per-prompt weights of the directional task.")
 public record DirectionalSum() implements Composer {
-    /** Column of a problem that has the weight of a reward, a number. */
+    /** Returns the name of the problem column that holds a reward's numeric weight. */
     public static String column(String reward) {
         return "direction." + reward;
     }

@@ -12,7 +12,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
-/** What another composer makes of the channels where one channel reaches a threshold, and a fixed reward where not. */
+/** Uses another composer's reward if one channel reaches a threshold, and a fixed reward otherwise. */
 @Doc("Gives a fixed reward unless one channel, such as a format check, reaches a threshold.")
 public record Gated(
         @Doc("Reward channel used as the gate.") String channel,
@@ -26,7 +26,7 @@ public record Gated(
         @Default("weighted-sum") @Doc("Composer for completions that pass the gate.")
         Composer composer)
         implements Composer {
-    /** Checks the numbers. */
+    /** Validates the settings. */
     public Gated {
         Check.that(Double.isFinite(threshold), "threshold", threshold, "must be finite");
         Check.that(Double.isFinite(otherwise), "otherwise", otherwise, "must be finite");

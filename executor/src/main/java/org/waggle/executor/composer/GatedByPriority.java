@@ -15,13 +15,13 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Another composer over channels that are 0 wherever a channel of higher priority stays below its threshold:
+ * Zeroes each channel if a higher-priority channel is below its threshold, then applies another composer:
  *
- * <pre>r'_i = r_i Π_{j: priority_j > priority_i} [r_j >= threshold_j]</pre>
+ * <pre>{@code r'_i = r_i Π_{j: priority_j > priority_i} [r_j >= threshold_j]}</pre>
  *
- * So what counts most always counts, and what is easily had, such as a right form, counts only beside it; penalties of
- * lower priority vanish with the rest. Paper: Gated Reward Accumulation (arXiv:2508.10548). {@link Gated} differs: it
- * has one gate, and a fixed reward where that is closed.
+ * So the top-priority reward always counts, and easy rewards, such as a correct format, count only together with it.
+ * Lower-priority penalties are zeroed too. Paper: Gated Reward Accumulation (arXiv:2508.10548). By contrast,
+ * {@link Gated} has a single gate and gives a fixed reward when it fails.
  */
 @Doc("Zeroes each reward channel unless all higher-priority channels reach their thresholds.")
 public record GatedByPriority(

@@ -15,14 +15,14 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Another composer over a channel that is bounded: the probability, by Bradley and Terry, that the completion is
- * preferred over a reference's reply to the same problem, on average over M of them:
+ * Bounds a channel's score, then applies another composer. The new score is the Bradley-Terry probability that the
+ * completion is preferred to a reference completion for the same problem, averaged over M references:
  *
  * <pre>r' = 1/M Σ_m σ(steepness · (r - r_m))</pre>
  *
- * It is steep where the policy is about as good as the reference, and flat where a learned reward is likely to be
- * wrong. Paper: Preference As Reward (arXiv:2502.18770). The references' own scores r_m come as channels, which count
- * as 0 from here on.
+ * It is steep where the policy is about as good as the reference, and flat where a reward model is likely to be wrong.
+ * Paper: Preference As Reward (arXiv:2502.18770). The references' scores r_m come from other channels, which the inner
+ * composer sees as 0.
  */
 @Doc("Preference as reward (PAR): replaces a score with the probability that the completion is preferred to"
         + " reference completions.")
@@ -38,7 +38,7 @@ public record Par(
         @Default("weighted-sum") @Doc("Composer applied to the transformed channel and the others.")
         Composer composer)
         implements Composer {
-    /** Copies the list, and checks that there is something to compare. */
+    /** Validates the settings and copies the list. */
     public Par {
         Check.that(
                 !references.isEmpty() && !references.contains(channel),

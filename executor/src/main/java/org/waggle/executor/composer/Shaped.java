@@ -14,7 +14,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.StepContext;
 
-/** Another composer over channels that are scaled, shifted, clipped or divided by length before. */
+/** Scales, shifts, clips or length-normalizes channels, then applies another composer. */
 @Doc("Reward shaping: scales, shifts and clips channels before combining them. Logs keep the raw channel" + " scores.")
 public record Shaped(
         @Doc("Shaping by channel name. Unlisted channels are unchanged.")

@@ -5,7 +5,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** What a channel counts as: {@code min(high, max(low, scale · score / divisor + shift))}. */
+/** Transforms a channel's score to {@code min(high, max(low, scale · score / divisor + shift))}. */
 @Doc("Transforms a score to scale · score / divisor + shift, clipped to [low, high].")
 public record Shaping(
         @Default("one") @Doc("Divisor: one, or the completion length in tokens.")
@@ -17,20 +17,20 @@ public record Shaping(
 
         @Default("1e300") @Doc("Upper clip bound, >= low.") double high)
         implements Serializable {
-    /** What a score is divided by. */
+    /** The divisor of a score. */
     public enum Divisor {
-        /** Nothing. */
+        /** No division. */
         ONE,
         /** Number of tokens of the completion, at least 1. */
         TOKENS
     }
 
-    /** Checks the numbers, which YAML keeps finite. */
+    /** Checks the bounds. YAML parsing already ensures that all values are finite. */
     public Shaping {
         Check.that(low <= high, "low", low, "must be <= high");
     }
 
-    /** The value of a score. */
+    /** Returns the shaped score. */
     double of(double score, int tokens) {
         double divisor = divideBy == Divisor.TOKENS ? Math.max(1, tokens) : 1;
         return Math.min(high, Math.max(low, scale * score / divisor + shift));

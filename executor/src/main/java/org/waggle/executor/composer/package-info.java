@@ -1,4 +1,4 @@
-/** Built-in ways to make one reward of several channels. */
+/** Built-in composers, which combine several reward channels into one reward. */
 @NullMarked
 package org.waggle.executor.composer;
 

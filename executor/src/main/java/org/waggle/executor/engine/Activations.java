@@ -1,11 +1,12 @@
 package org.waggle.executor.engine;
 
-/** What a gradient pass keeps of its forward pass. */
+/** Selects which activations the forward pass saves for the backward pass. */
 public enum Activations {
     /** Everything that the backward pass needs. */
     KEPT,
     /**
-     * The input of each layer: the backward pass computes the layer again. A third more time, a fraction of the memory.
+     * Only each layer's input, from which the backward pass recomputes the layer (gradient checkpointing). Takes a
+     * third more time and a fraction of the memory.
      */
     RECOMPUTED
 }

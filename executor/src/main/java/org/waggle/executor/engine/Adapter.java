@@ -23,7 +23,7 @@ final class Adapter {
     private final int threads;
     private final PtNDManager manager;
 
-    /** An adapter of zeros, to be filled, whose memory belongs to a manager. */
+    /** Allocates a zeroed adapter for the caller to fill. {@code manager} owns its memory. */
     Adapter(ModelShape shape, Lora lora, ComputeSettings settings, PtNDManager manager) {
         this.layout = AdapterLayout.of(shape, lora);
         this.manager = manager;
@@ -84,7 +84,10 @@ final class Adapter {
                         .subList(own.valueHeadGroup(), own.groups().size());
     }
 
-    /** Adds the products to the weights of the base model, and puts what is trained whole in its place. */
+    /**
+     * Merges the adapter into the base weights: adds the scaled products B A and overwrites the fully trained
+     * parameters.
+     */
     void addTo(FlatVector weights) {
         try (TorchArguments arguments = new TorchArguments()) {
             arguments
@@ -100,8 +103,8 @@ final class Adapter {
     }
 
     /**
-     * What the script takes to find its values and their gradient: values, gradient, where they and W lie, and what is
-     * whole.
+     * Returns the script's arguments for the adapter's gradient: the values, the gradient, the offsets and shapes of
+     * the targets, the location of each base matrix W, and the table of fully trained parameters.
      */
     NDList forGradient(FlatVector gradient, ParameterLayout base, PtNDManager owner) {
         long[] rows = layout.places(base);
@@ -109,7 +112,7 @@ final class Adapter {
         return new NDList(values.tensor(), gradient.tensor(), cuts, places, wholes);
     }
 
-    /** What the product B A is multiplied by. */
+    /** Returns the LoRA scaling factor of the product B A. */
     double scale() {
         return scale;
     }

@@ -12,15 +12,15 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * Where each parameter of a low-rank adapter lies in one flat vector of float32 values: for each target in the order of
- * the base model's vector, A and then B. Names and shapes are those that PEFT gives them.
+ * The layout of a LoRA adapter's parameters in one flat float32 vector: A and then B for each target, in the order of
+ * the base model's vector. Names and shapes follow PEFT.
  */
 public final class AdapterLayout {
-    /** What PEFT puts before the base model's names. */
+    /** PEFT's prefix for the base model's parameter names. */
     public static final String PREFIX = "base_model.model.";
 
     /**
-     * A matrix of the base model and what is added to it.
+     * An adapted matrix of the base model and its LoRA factors.
      *
      * @param base the matrix W, [outputs, inputs] or transposed, in the base model's vector
      * @param a A, [rank, inputs], in the adapter's vector
@@ -29,10 +29,10 @@ public final class AdapterLayout {
     public record Target(Parameter base, Parameter a, Parameter b) {}
 
     /**
-     * A matrix that is trained whole: the rows of the values, which begin as the base model has them.
+     * A value head parameter, which is trained in full and initialized from the base model.
      *
-     * @param base where it lies in the base model's vector
-     * @param own where it lies in the adapter's
+     * @param base its location in the base model's vector
+     * @param own its location in the adapter's vector
      */
     private record Whole(Parameter base, Parameter own) {}
 
@@ -42,7 +42,7 @@ public final class AdapterLayout {
 
     private AdapterLayout() {}
 
-    /** The layout of an adapter of a model. */
+    /** Computes the adapter layout for a model. */
     public static AdapterLayout of(ModelShape shape, Lora lora) {
         AdapterLayout layout = new AdapterLayout();
         for (Parameter parameter : shape.layout().parameters()) {
@@ -103,7 +103,7 @@ public final class AdapterLayout {
         return layout.build();
     }
 
-    /** For each matrix that is trained whole (offset, rows, columns) in the base and in the adapter, [matrices * 6]. */
+    /** Returns (offset, rows, columns) of each fully trained matrix in the base and in the adapter, [matrices * 6]. */
     long[] wholes() {
         return cuts(wholes.stream().flatMap(whole -> Stream.of(whole.base(), whole.own())));
     }
@@ -113,7 +113,10 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /** For each target the place of W in the script's matrices, [targets * 2]; see {@link ParameterLayout#place}. */
+    /**
+     * Returns the location of each target's W in the script's matrices, [targets * 2]; see
+     * {@link ParameterLayout#place}.
+     */
     long[] places(ParameterLayout ofBase) {
         return targets.stream()
                 .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))

@@ -10,8 +10,8 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * Finds out whether a policy, on this processor and in its precision, draws the same text for a sequence whatever is
- * decoded beside it. {@link Padding} was found to make it so on the processors at hand; another may round differently.
+ * Tests whether a policy's sampling is batch-invariant on this hardware and in its precision. {@link Padding} achieves
+ * that on the CPUs tested, but others may round differently.
  */
 public final class BatchInvarianceCheck {
     private static final int TOKENS = 6;
@@ -22,13 +22,15 @@ public final class BatchInvarianceCheck {
     private final Policy policy;
     private final Tokenizer tokenizer;
 
-    /** A check of a policy. */
+    /** Creates a check for a policy. */
     public BatchInvarianceCheck(Policy policy, Tokenizer tokenizer) {
         this.policy = policy;
         this.tokenizer = tokenizer;
     }
 
-    /** The smallest number of sequences tried among which one has other bits than alone; empty if there is none. */
+    /**
+     * Returns the smallest tested batch size at which a sequence's log-probabilities differ from batch size 1, if any.
+     */
     public OptionalInt firstDifference() {
         float[] alone = logp(1);
         return Arrays.stream(COMPANY)
@@ -36,7 +38,9 @@ public final class BatchInvarianceCheck {
                 .findFirst();
     }
 
-    /** Log-probabilities of what the first of some sequences draws; the others' inputs are longer. */
+    /**
+     * Returns the sampled tokens' log-probabilities for the first sequence of a batch; the other prompts are longer.
+     */
     private float[] logp(int sequences) {
         List<int[]> prompts =
                 IntStream.range(0, sequences).mapToObj(this::prompt).toList();

@@ -17,7 +17,7 @@ import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * Decoding with a preallocated cache of keys and values, one place for each token of each slot.
+ * A decoding session with a preallocated KV cache, which has one position for each token of each slot.
  *
  * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so the other slots can only
  * change the rounding of its logits, and after {@link #isolate} not even that. Not thread-safe.
@@ -45,22 +45,22 @@ final class CachedDecoding implements DecodingSession {
         this.maxLength = maxLength;
         this.fewRows = Padding.fewRows(policy.shape().layout());
         this.table = new SlotTable(rows);
-        // One place more than the longest sequence: a slot that is full but not stepped is fed into it.
+        // One spare position: a full slot still writes there when other slots are stepped.
         this.cache = new SlotCache(policy, form, rows, maxLength + 1);
         this.step = new DecodingStep(policy, weights, cache, tokenizer.ends());
     }
 
     /**
-     * A session with empty slots.
+     * Opens a session with empty slots.
      *
      * @param slots number of sequences decoded at once, at least 1
-     * @param maxLength longest sequence, prompt and completion together, at most the policy's positions
+     * @param maxLength maximum tokens of prompt plus completion, at most the policy's context length
      */
     static CachedDecoding open(TorchPolicy policy, Tokenizer tokenizer, int slots, int maxLength) {
         return open(policy, tokenizer, policy.decoding().form(), slots, maxLength);
     }
 
-    /** As {@link #open(TorchPolicy, Tokenizer, int, int)}, in a form that isn't the fastest. */
+    /** Like {@link #open(TorchPolicy, Tokenizer, int, int)}, but with a given decoding form instead of the fastest. */
     static CachedDecoding open(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         if (!policy.shape().hasLmHead()) {
             throw RunException.input("Cannot generate with the model: it is a classifier with no LM head");
@@ -90,7 +90,9 @@ final class CachedDecoding implements DecodingSession {
         return tokenizer.decode(tokens);
     }
 
-    /** A GPU's matrix products depend on the batch anyway, so more calls would only cost time there. */
+    /**
+     * Has no effect on a GPU, whose matrix multiplications depend on the batch anyway, so more calls only cost time.
+     */
     @Override
     public void isolate() {
         isIsolated = policy.settings().gpu().isEmpty();
@@ -253,14 +255,14 @@ final class CachedDecoding implements DecodingSession {
         policy.decodingModel().release();
     }
 
-    /** Rows that are computed for those in use: on a GPU a power of two, so that few recordings serve a session. */
+    /** Returns the padded row count: on a GPU a power of two, so that a session needs few CUDA graphs. */
     private int rows(int used) {
         return form == DecodingForm.GROWING
                 ? Padding.rows(used)
                 : Math.min(Padding.rows(slots), Padding.rows(Integer.highestOneBit(2 * used - 1)));
     }
 
-    /** Moves the slots together where that halves the rows; returns the number of rows to compute. */
+    /** Compacts the slots if that halves the rows, and returns the number of rows to compute. */
     private int gather(int[] slots) {
         for (int slot : slots) {
             if (table.length(slot) < 1 || table.length(slot) >= maxLength) {

@@ -9,15 +9,15 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 
 /**
- * Where and how a policy computes. Part of what a result depends on, to the last bit.
+ * A policy's device, threads and precision. Results are bitwise reproducible only with the same settings.
  *
- * @param gpu index of the GPU; empty computes on the CPU
- * @param threads threads of libtorch for each call that scores or trains, at least 1
- * @param decodingThreads the same for each call that decodes
+ * @param gpu index of the GPU; empty for the CPU
+ * @param threads libtorch threads per scoring or training call, at least 1
+ * @param decodingThreads libtorch threads per decoding call, at least 1
  * @param headChunkTokens tokens whose logits over the vocabulary are held at once, at least 1
- * @param activations what a gradient pass keeps of its forward pass
- * @param precision type of weights and activations
- * @param decodingWeights type of the decoding copy, if a CPU computes in float32
+ * @param activations whether activations are kept for the backward pass or recomputed
+ * @param precision dtype of weights and activations
+ * @param decodingWeights dtype of the weight copy used for decoding, if a CPU computes in float32
  * @param offload what stays in host memory; never {@code AUTO}, and {@code NONE} unless activations are recomputed
  */
 public record ComputeSettings(
@@ -56,7 +56,7 @@ public record ComputeSettings(
                 Offload.NONE);
     }
 
-    /** As a recipe says. */
+    /** Returns the settings of a recipe's engine section. */
     public static ComputeSettings of(EngineRecipe engine, OptionalInt gpu) {
         return new ComputeSettings(
                 gpu,
@@ -69,7 +69,7 @@ public record ComputeSettings(
                 engine.offload());
     }
 
-    /** The same on other threads, in another precision. */
+    /** Returns a copy with another precision, and another thread count for all calls. */
     public ComputeSettings with(int otherThreads, Precision otherPrecision) {
         return new ComputeSettings(
                 gpu,
@@ -82,7 +82,7 @@ public record ComputeSettings(
                 offload);
     }
 
-    /** The same with other decoding weights. */
+    /** Returns a copy with another dtype for the decoding weights. */
     public ComputeSettings with(DecodingPrecision other) {
         return new ComputeSettings(
                 gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload);

@@ -12,11 +12,12 @@ import java.util.stream.IntStream;
 import org.waggle.common.spi.DecodingSession;
 
 /**
- * The cache entries of prompts, which are copied into as many slots as wanted. All of them could take as much memory as
- * the KV cache, so the first seating computes and releases them a part at a time. Later seatings keep them.
+ * The KV cache entries of prefilled prompts, which can be copied into any number of slots. Together they could be as
+ * large as the KV cache, so the first {@code seat} call computes and releases one part at a time. Later calls keep
+ * them.
  */
 final class ComputedPrompts implements DecodingSession.Prefix {
-    /** Tokens that a forward pass aims for, here and in an {@link AppendPass}. */
+    /** Target number of tokens per forward pass, here and in an {@link AppendPass}. */
     static final int CHUNK_TOKENS = 2048;
 
     private final TorchPolicy policy;
@@ -28,14 +29,14 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     private boolean keepsParts;
 
     /**
-     * The prompts of one forward pass, from an index to before another.
+     * The prompts of one forward pass, with indices in {@code [from, to)}.
      *
-     * @param rows what their number is padded to
-     * @param length what each is padded to
+     * @param rows padded number of prompts
+     * @param length padded length of each prompt
      */
     private record Part(int from, int to, int rows, int length) {}
 
-    /** @param isolated whether each prompt has a forward pass of its own, whose shapes depend on no other */
+    /** If {@code isolated}, each prompt gets its own forward pass, whose shapes depend on no other prompt. */
     ComputedPrompts(TorchPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;

@@ -3,17 +3,14 @@ package org.waggle.executor.engine;
 import org.waggle.common.data.Precision;
 
 /**
- * Bytes that a gradient pass holds beside weights and sum, counted from what {@code Saved} in training.py keeps: each
- * term is a tensor with a row for each token. Where completions share a prompt, its keys and values come again for each
- * of them; that is left out.
- *
- * @param shape the decoder
- * @param precision what it computes in
+ * Estimates the bytes that a gradient pass needs besides weights and accumulated gradient. It mirrors {@code Saved} in
+ * training.py: each term is a tensor with one row per token. The copies of a shared prompt's keys and values, one per
+ * completion, are not counted.
  */
 record DecoderActivationMemory(DecoderShape shape, Precision precision) implements ActivationMemory {
     private static final long FLOAT = Float.BYTES;
 
-    /** Above as many times the head's size libtorch's fused attention keeps none. */
+    /** Maximum attention scores saved per query, in head sizes. Beyond that, fused attention is used and saves none. */
     private static final long SCORES = 4;
 
     /** Layers at either end that compute in float32 whatever the precision. */
@@ -50,30 +47,30 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
                 shape.layers(), shape.layers() * saved, working, inference, widened(), shape.heads(), keys(), false);
     }
 
-    /** Bytes that a layer keeps of a token, by the size of the numbers that it multiplies. */
+    /** Returns the bytes that a layer saves per token, given the element size of its matrix multiplications. */
     private long layer(long size) {
         return 2 * stream() + headNorms() * size + attention() * FLOAT + feed() * precision.bytes();
     }
 
-    /** A value of the residual stream, which is kept before the attention and behind it. */
+    /** Returns the bytes per token of the residual stream, which is saved before and after attention. */
     private long stream() {
         return shape.hidden() * FLOAT;
     }
 
-    /** Queries, keys and values before they are divided by their norm. */
+    /** Returns the query, key and value elements saved per token before QK normalization, if the model has it. */
     private long headNorms() {
         return shape.optional().contains(OptionalParameter.QUERY_NORM) ? queries() + 2 * keys() : 0;
     }
 
     /**
-     * Queries, keys and values; the same as their products take them; the outcome; of each query its scores, at most
-     * {@value #SCORES} for each number of a head.
+     * Returns the elements that attention saves per token: queries, keys and values, their copies for the matrix
+     * multiplications, the output, and at most {@value #SCORES} scores per query element.
      */
     private long attention() {
         return 2 * (queries() + 2 * keys()) + queries() + SCORES * queries();
     }
 
-    /** Gate and up. */
+    /** Returns the output elements per token of the MLP's gate and up projections. */
     private long feed() {
         return 2L * shape.intermediate();
     }

@@ -40,7 +40,7 @@ final class DecoderLayout {
         return builder.build();
     }
 
-    /** How many parameters of the script's list a layer has. */
+    /** Returns the number of tensors per layer in the script's weight list. */
     int layerStride() {
         return ALWAYS + optional.size();
     }

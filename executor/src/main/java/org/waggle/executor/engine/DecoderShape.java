@@ -7,8 +7,8 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.Check;
 
 /**
- * The numbers that define a decoder: RMSNorm, rotary embeddings, grouped-query attention (arXiv:2305.13245), SwiGLU, as
- * Llama (arXiv:2302.13971), Qwen2 (arXiv:2407.10671) and Qwen3 (arXiv:2505.09388) have them.
+ * The hyperparameters of a decoder with RMSNorm, rotary embeddings, grouped-query attention (arXiv:2305.13245) and
+ * SwiGLU, such as Llama (arXiv:2302.13971), Qwen2 (arXiv:2407.10671) and Qwen3 (arXiv:2505.09388).
  *
  * @param vocabulary number of token ids
  * @param hidden width of the residual stream
@@ -17,15 +17,15 @@ import org.waggle.common.failure.Check;
  * @param heads number of query heads
  * @param keyValueHeads number of key and value heads; divides {@code heads}
  * @param headSize width of a head, even; need not be {@code hidden / heads}
- * @param maxPositions longest sequence in tokens
- * @param rotary how positions enter
+ * @param maxPositions context length in tokens
+ * @param rotary the rotary position embedding
  * @param normEpsilon added to the mean square in RMSNorm
- * @param tiedEmbeddings true if the head shares the embeddings' weights
+ * @param tiedEmbeddings true if the LM head shares the embeddings' weights
  * @param optional which of the optional parameters each layer has
  * @param variant its other differences from Llama
- * @param hasLmHead whether it has a language model's head; a judge has only values
- * @param values numbers that it says of a text, each by a row of its own that the last hidden state is multiplied with
- * @param valueBias whether a bias is added to each value
+ * @param hasLmHead whether it has an LM head; a reward model has only a value head
+ * @param values number of outputs of the value head, a linear layer on the last hidden state; 0 for none
+ * @param valueBias whether the value head has a bias
  */
 public record DecoderShape(
         int vocabulary,
@@ -73,7 +73,7 @@ public record DecoderShape(
         optional = Set.copyOf(optional);
     }
 
-    /** A language model. */
+    /** Creates the shape of a language model without a value head. */
     public DecoderShape(
             int vocabulary,
             int hidden,

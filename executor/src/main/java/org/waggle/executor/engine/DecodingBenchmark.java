@@ -12,17 +12,17 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * How fast a policy decodes: everything behind the prompts, which are computed before, drawing the tokens included.
+ * Measures a policy's decoding throughput, including sampling but not prefill.
  *
  * @param sequences sequences that a lane decodes at once
- * @param promptTokens length of their prompts, each shared by eight of them
- * @param tokens tokens drawn for each sequence
+ * @param promptTokens length of the prompts, each shared by eight sequences
+ * @param tokens tokens sampled per sequence
  */
 public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     private static final int SHARERS = 8;
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, 1);
 
-    /** Tokens a second that lanes draw side by side. */
+    /** Returns the total tokens per second of all lanes, decoding concurrently. */
     public double speed(Policy model, Tokenizer tokenizer, LaneTimer timer) {
         TorchPolicy policy = TorchPolicy.of(model);
         List<Lane> lanes = new ArrayList<>();
@@ -43,8 +43,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     }
 
     /**
-     * How far the numbers of two forms are apart: the largest difference of the entropies, in nats, of what they draw
-     * the same tokens from.
+     * Returns the largest difference in next-token entropy, in nats, between two decoding forms fed the same tokens.
      */
     double difference(TorchPolicy policy, Tokenizer tokenizer, DecodingForm one, DecodingForm other) {
         try (Lane first = lane(policy, tokenizer, one);
@@ -64,7 +63,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
         }
     }
 
-    /** The same of the fastest form that a GPU has and the plain one; nothing where they are one. */
+    /** Returns the largest entropy difference, in nats, with and without CUDA graphs; empty if the policy uses none. */
     public OptionalDouble difference(Policy model, Tokenizer tokenizer) {
         TorchPolicy policy = TorchPolicy.of(model);
         return policy.decoding().form() == DecodingForm.RECORDED

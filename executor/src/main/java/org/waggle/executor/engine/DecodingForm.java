@@ -1,17 +1,18 @@
 package org.waggle.executor.engine;
 
-/** How a session decodes: where keys and values lie, and what a step costs. */
+/** The layout of a session's KV cache, and whether its steps use CUDA graphs. */
 public enum DecodingForm {
     /**
-     * On CPUs, and on the general path. The cache [2 layers, S, K, M, D] grows by doubling M as sequences do: one as
-     * long as the longest possible sequence would leave gaps between the rows that a processor's caches cannot use.
+     * On CPUs, and on the general path. The cache [2 * layers, slots, KV heads, positions, head size] doubles its
+     * positions as sequences grow. Allocating the maximum length would leave gaps between rows, which hurts CPU cache
+     * locality.
      */
     GROWING,
-    /** On GPUs. The cache [layers, S, M, 2, K, D] has the length of the longest possible sequence from the start. */
+    /** On GPUs. The cache [layers, slots, positions, 2, KV heads, head size] is allocated at the maximum length. */
     FIXED,
     /**
-     * As {@link #FIXED}, but what a step launches is recorded as a CUDA graph, and attention reads of each sequence
-     * only what it has. Needs an extension of libtorch (docs/gpu.md).
+     * Like {@link #FIXED}, but each step replays a CUDA graph, and attention reads only the filled positions of each
+     * sequence. Needs a libtorch extension (docs/gpu.md).
      */
     RECORDED
 }

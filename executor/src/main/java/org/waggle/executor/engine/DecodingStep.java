@@ -11,10 +11,10 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession.Bias;
 
 /**
- * Feeds and draws a token for each row of a session, in one call of the script.
+ * Feeds one token and samples the next for each row of a session, in one TorchScript call.
  *
- * <p>Where steps are recorded, one of a kind runs as it is, the next is recorded, and from then on the GPU is told of
- * all its kernels at once.
+ * <p>With CUDA graphs, the first step of each kind runs eagerly, the second is captured, and later ones replay the
+ * graph.
  */
 final class DecodingStep implements AutoCloseable {
     private static final int FED = 5;
@@ -29,13 +29,14 @@ final class DecodingStep implements AutoCloseable {
     private final Map<Kind, Recording> recordings = new HashMap<>();
 
     /**
-     * What a step is to do.
+     * The inputs of a step.
      *
-     * @param feed [5, rows]: token, position, what to keep, what is too short, uniform draw
+     * @param feed [5, rows]: token, position, whether to keep the last hidden state, whether EOS is suppressed, uniform
+     *     random number
      * @param firstRow the row of the cache that the feed starts at
-     * @param used places of the cache in use; 0 if there is nothing to feed
+     * @param used cache positions in use; 0 if there is nothing to feed
      * @param runs see {@link KeyRuns}; empty unless the session is isolated
-     * @param early whether a completion is too short to end
+     * @param early whether any completion is still too short to end
      */
     record Order(PtNDArray feed, int firstRow, int used, int[] runs, boolean early, SamplingSettings settings) {
         private int rows() {
@@ -43,12 +44,12 @@ final class DecodingStep implements AutoCloseable {
         }
     }
 
-    /** What a recording holds fast. */
+    /** The parameters that are fixed in a captured CUDA graph. */
     private record Kind(int rows, boolean early, SamplingSettings settings) {}
 
     private record Recording(long number, PtNDArray places) {}
 
-    /** @param ends tokens that end a completion */
+    /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
     DecodingStep(TorchPolicy policy, IValue weights, SlotCache cache, int[] ends) {
         this.policy = policy;
         this.weights = weights;
@@ -58,12 +59,12 @@ final class DecodingStep implements AutoCloseable {
         this.none = policy.onDevice(Tensors.longs(manager, new int[0], 0));
     }
 
-    /** An empty {@link Order#feed}. */
+    /** Allocates an uninitialized {@link Order#feed}. */
     static PtNDArray feed(PtNDManager scope, int rows) {
         return Tensors.empty(scope, DataType.FLOAT32, FED, rows);
     }
 
-    /** Runs a step; returns [4, rows]: token, log-probability when drawn, log-probability, entropy. */
+    /** Runs a step; returns [4, rows]: token, sampling log-probability, policy log-probability, entropy. */
     PtNDArray run(Order order, PtNDManager scope) {
         int rows = order.rows();
         PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, rows);

@@ -17,26 +17,26 @@ import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.optimizer.TrainedShard;
 
 /**
- * A shard of a model's weights with the moments of AdamW, on the device that computes with them.
+ * A shard of a model's weights and AdamW moments, held on the compute device.
  *
- * @param start place of its first element in the model's flat vector
+ * @param start index of its first element in the model's flat vector
  * @param weights [elements]
- * @param firstMoment moving mean of the gradient, [elements]
- * @param secondMoment moving mean of the squared gradient, [elements]
+ * @param firstMoment moving average of the gradient, [elements]
+ * @param secondMoment moving average of the squared gradient, [elements]
  */
 public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMoment, DeviceValues secondMoment)
         implements TrainedShard {
     private static final int PARTS = 3;
 
     /**
-     * Where shards are held.
+     * The device and owner of a set of shards.
      *
-     * @param owner who frees them, by a number from {@link DeviceValues#newOwner}
-     * @param gpu number of the GPU; below 0 the CPU, as tests have it
-     * @param threads threads of libtorch for each call
+     * @param owner id from {@link DeviceValues#newOwner}, under which they are freed
+     * @param gpu GPU index; negative for the CPU, which tests use
+     * @param threads libtorch threads per call
      */
     public record Place(long owner, int gpu, int threads) implements Serializable {
-        /** A shard with these values; takes the memory of the one that had its number before. */
+        /** Copies a shard to the device, reusing the memory of any earlier shard with the same number. */
         public DeviceShard hold(int number, OptimizerShard values) {
             return new DeviceShard(
                     values.start(),
@@ -83,7 +83,7 @@ public record DeviceShard(long start, DeviceValues weights, DeviceValues firstMo
         }
     }
 
-    /** Of values that Spark wrote to a disk meanwhile there is a copy. */
+    /** Returns the gradient as a device tensor; it is copied if Spark has spilled it to disk. */
     private static PtNDArray tensor(GradientValues gradient, PtNDManager scope) {
         if (gradient instanceof DeviceValues there) {
             return there.tensor(scope);

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import org.waggle.executor.optimizer.GradientValues;
 
 /**
- * Float32 values in libtorch's memory, where they are computed with: a run of a vector that is known by its name. So
- * what Spark keeps, measures and writes of them is small, and whoever made the vector frees it.
+ * A handle to a range of a named float32 vector in libtorch's memory, on the compute device. Spark caches, sizes and
+ * serializes only this small handle. The vector's creator frees it.
  *
- * @param vector its name in this process
- * @param from place of the first value in the vector
+ * @param vector the vector's name in this process
+ * @param from index of the first value in the vector
  * @param length number of values
  */
 public record DeviceValues(Name vector, long from, int length) implements GradientValues, Serializable {
@@ -26,32 +26,32 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
     private static final Map<Name, FlatVector> VECTORS = new ConcurrentHashMap<>();
 
     /**
-     * Name of a vector.
+     * Identifies a vector.
      *
-     * @param owner who frees it, by a number from {@link #newOwner}
-     * @param number tells it from others of the same owner
+     * @param owner id from {@link #newOwner}, under which it is freed
+     * @param number distinguishes the vectors of one owner
      */
     record Name(long owner, int number) implements Serializable {}
 
     /**
-     * What the driver has to know of a gradient.
+     * The gradient statistics that the driver needs.
      *
      * @param squares sum of squares, in float64
-     * @param firstBad place of the first value that is NaN or infinite, -1 for none
+     * @param firstBad index of the first value that is NaN or infinite, -1 for none
      */
     public record Measured(double squares, int firstBad) {}
 
-    /** A number that no other owner in this process has. */
+    /** Returns an owner id that is unique in this process. */
     public static long newOwner() {
         return OWNERS.incrementAndGet();
     }
 
-    /** The vector of a name; it is found by that until it is forgotten. */
+    /** Returns the vector registered under a name, creating and registering it if absent. */
     static FlatVector known(Name name, Supplier<FlatVector> vector) {
         return VECTORS.computeIfAbsent(name, none -> vector.get());
     }
 
-    /** Forgets the vectors of an owner, and gives each to whoever frees it. */
+    /** Unregisters an owner's vectors, and passes each to a callback that can free it. */
     static void forget(long owner, Consumer<FlatVector> vectors) {
         VECTORS.keySet().stream()
                 .filter(name -> name.owner() == owner)
@@ -63,12 +63,12 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         return Objects.requireNonNull(VECTORS.get(vector), "Values on a device were freed");
     }
 
-    /** The values themselves, as long as their vector lives. */
+    /** Returns a view of the values, valid until the vector is freed. */
     PtNDArray tensor(PtNDManager scope) {
         return flat().piece(from, length, scope);
     }
 
-    /** A copy in an array. */
+    /** Copies the values to a new array. */
     public float[] copy() {
         float[] values = new float[length];
         flat().read(from, values);
@@ -81,7 +81,7 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         return flat().tensor().getDevice().isGpu() ? FloatBuffer.wrap(copy()) : flat().slice(from, from + length);
     }
 
-    /** Adds others to these, value by value. */
+    /** Adds other values to these, elementwise and in place. */
     public void add(DeviceValues others) {
         try (PtNDManager scope = flat().scope();
                 TorchArguments arguments = new TorchArguments()) {
@@ -89,7 +89,7 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
         }
     }
 
-    /** Looks through all values. */
+    /** Computes the sum of squares and finds the first non-finite value. */
     public Measured measured() {
         try (PtNDManager scope = flat().scope();
                 TorchArguments arguments = new TorchArguments()) {

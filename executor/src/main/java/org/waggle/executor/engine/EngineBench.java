@@ -6,10 +6,7 @@ import ai.djl.pytorch.engine.PtNDManager;
 import ai.djl.pytorch.jni.IValue;
 import java.util.Arrays;
 
-/**
- * What a machine allows: how fast it copies, and how fast it multiplies with a policy's matrices when it does nothing
- * else.
- */
+/** Measures a machine's limits: memory bandwidth, and the throughput of a policy's matrix multiplications alone. */
 public final class EngineBench {
     private static final long COPIED = 1 << 26;
 
@@ -22,15 +19,15 @@ public final class EngineBench {
         this.timer = timer;
     }
 
-    /** How a matrix lies in memory. */
+    /** The memory layout of a matrix. */
     public enum Order {
-        /** Row by row. */
+        /** Row-major. */
         PLAIN,
-        /** As oneDNN multiplies with it fastest; as {@link #PLAIN} where libtorch can't. */
+        /** The layout that is fastest for oneDNN; falls back to {@link #PLAIN} where libtorch does not support it. */
         REORDERED
     }
 
-    /** As {@link #products(Order, int, int)}, in the better order. */
+    /** Returns {@link #products(Order, int, int)} for the faster layout. */
     public double products(int rows, int scored) {
         return Arrays.stream(Order.values())
                 .mapToDouble(order -> products(order, rows, scored))
@@ -39,10 +36,10 @@ public final class EngineBench {
     }
 
     /**
-     * Tokens a second, of all lanes, of nothing but the matrix products of a forward pass.
+     * Returns the tokens per second, over all lanes, of a forward pass's matrix multiplications alone.
      *
      * @param rows tokens of a lane that go through the layers at once
-     * @param scored how many of them go through the head
+     * @param scored how many of them go through the LM head
      */
     public double products(Order order, int rows, int scored) {
         DecodingModel weights = policy.decodingModel();
@@ -71,7 +68,7 @@ public final class EngineBench {
         }
     }
 
-    /** Bytes a second that one copy in memory reads and writes. */
+    /** Returns the bytes read plus written per second by one memory copy. */
     public double memory() {
         try (PtNDManager scope = policy.scope()) {
             PtNDArray from = policy.onDevice(Tensors.empty(scope, DataType.FLOAT32, COPIED));
@@ -86,7 +83,7 @@ public final class EngineBench {
         }
     }
 
-    /** A GPU computes on when a call has returned. */
+    /** Waits for the tensor's device, because GPU calls are asynchronous. */
     private void await(PtNDArray tensor) {
         try (TorchArguments arguments = new TorchArguments()) {
             policy.decode("wait", arguments.tensor(tensor));

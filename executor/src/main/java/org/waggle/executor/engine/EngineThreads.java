@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that libtorch works on: as many as there ever were calls side by side, and the one that served a caller
- * before serves it again if it is free.
+ * The thread pool for libtorch calls. It grows to the peak number of concurrent calls, and a caller gets its previous
+ * thread again if that is idle.
  *
- * <p>Whoever runs tasks takes another thread for each, and the C library gives every thread memory of its own. What a
- * step on one thread handed back would not serve the next one on another.
+ * <p>Tasks run on changing threads, and malloc gives each thread its own arena. Without this pool, memory freed by one
+ * step could not be reused by the next.
  */
 final class EngineThreads {
     private static final ThreadLocal<@Nullable ExecutorService> LAST = new ThreadLocal<>();
@@ -22,7 +22,7 @@ final class EngineThreads {
     private final Deque<ExecutorService> idle = new ArrayDeque<>();
     private int started;
 
-    /** What the call gives, or throws; the caller waits for it, whether interrupted or not. */
+    /** Runs a call on an engine thread, waits uninterruptibly, and returns its result or rethrows its exception. */
     <T> T run(Supplier<T> call) {
         ExecutorService thread = take();
         try {

@@ -24,7 +24,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  * rounded to a precision, and held in the same or a wider one.
  */
 final class FlatVector {
-    /** Values that are brought to it at once. */
+    /** Number of values written per chunk. */
     private static final int PIECE = 1 << 20;
 
     private final TorchRuntime runtime;
@@ -50,8 +50,8 @@ final class FlatVector {
     }
 
     /**
-     * DJL cannot make a tensor of bfloat16, nor ask one for its type: so the script makes it, and Java sees bytes. It
-     * is called with gradients, as what is made without them can never have any.
+     * Allocates a vector through the script, because DJL can neither create a bfloat16 tensor nor query its dtype; Java
+     * sees only bytes. Gradient mode is on, because a tensor created without it can never have gradients.
      */
     private PtNDArray vector(PtNDManager owner, Precision type, long length) {
         try (PtNDArray beside = (PtNDArray) owner.create(0f);
@@ -62,7 +62,7 @@ final class FlatVector {
         }
     }
 
-    /** Libtorch's number of a type. */
+    /** Returns libtorch's integer code for a dtype. */
     static int number(Precision precision) {
         return switch (precision) {
             case FLOAT32 -> 6;
@@ -84,7 +84,7 @@ final class FlatVector {
         }
     }
 
-    /** Copies a piece into its place, and returns how many values it had. */
+    /** Copies a buffer to an offset, and returns the number of values copied. */
     int fill(long offset, ByteBuffer piece) {
         int width = precision.bytes();
         int count = piece.remaining() / width;
@@ -99,7 +99,7 @@ final class FlatVector {
         return count;
     }
 
-    /** Copies values that lie on a device into their place, rounded to the precision, and returns how many they are. */
+    /** Copies device values to an offset, rounded to the precision, and returns their count. */
     int fill(long offset, DeviceValues values) {
         check(offset, offset + values.length());
         try (PtNDManager scope = scope();
@@ -135,7 +135,7 @@ final class FlatVector {
         }
     }
 
-    /** Returns a view of rank 1 or 2 for each cut of a layout. */
+    /** Returns a view of rank 1 or 2 for each fused parameter group of a layout. */
     List<PtNDArray> views(ParameterLayout layout, PtNDManager owner) {
         try (PtNDManager scope = scope()) {
             long[] cuts = layout.cuts();
@@ -157,7 +157,7 @@ final class FlatVector {
         return named;
     }
 
-    /** Sets all values, in pieces that are small beside a shard. */
+    /** Sets all values, in chunks much smaller than a shard. */
     void write(float[] all) {
         for (int from = 0; from < all.length; from += PIECE) {
             int count = Math.min(PIECE, all.length - from);
@@ -167,7 +167,7 @@ final class FlatVector {
         }
     }
 
-    /** Copies float32 values from a place on. */
+    /** Copies float32 values, starting at an offset, into an array. */
     void read(long from, float[] into) {
         check(from, from + into.length);
         if (into.length > 0) {
@@ -178,7 +178,7 @@ final class FlatVector {
         }
     }
 
-    /** An owner of memory on the vector's device for as long as a call takes. */
+    /** Returns a manager for the temporary tensors of one call, on the vector's device. */
     PtNDManager scope() {
         return (PtNDManager) manager.newSubManager();
     }
@@ -188,12 +188,12 @@ final class FlatVector {
         runtime.script().run(threads, method, arguments);
     }
 
-    /** Frees it, with all that its manager has. */
+    /** Frees the vector and all other tensors of its manager. */
     void free() {
         manager.close();
     }
 
-    /** Takes over the values of another vector of the same size, precision and type. */
+    /** Copies the values of another vector of the same size, precision and dtype into this one. */
     void copyOf(FlatVector other) {
         try (TorchArguments arguments = new TorchArguments()) {
             run("copy", arguments.tensor(values).tensor(other.values));
@@ -230,8 +230,8 @@ final class FlatVector {
     }
 
     /**
-     * The float32 values from {@code from} to {@code to}, exclusive: on the CPU the vector's own memory, which lives no
-     * longer than its manager and isn't to be changed.
+     * Returns the float32 values in {@code [from, to)}. On the CPU this is the vector's own memory, which must not be
+     * modified and is valid until its manager closes.
      */
     FloatBuffer slice(long from, long to) {
         check(from, to);
@@ -241,7 +241,7 @@ final class FlatVector {
         if (values.getDevice().isGpu()) {
             return Tensors.floats(piece(from, to - from, manager).toDevice(Device.cpu(), true));
         }
-        // The vector holds the memory, not the view of it.
+        // The vector owns the memory, so the buffer outlives the view.
         try (PtNDManager scope = scope()) {
             return Tensors.floats(piece(from, to - from, scope));
         }

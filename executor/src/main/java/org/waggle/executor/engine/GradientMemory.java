@@ -6,10 +6,10 @@ import java.util.List;
 import org.waggle.common.data.Precision;
 
 /**
- * Vectors that gradients are summed in, kept on the CPU from one update to the next. Memory that the system hands out
- * is cleared page by page when it is touched, which takes as long as a sixth of a gradient.
+ * A pool of gradient accumulation vectors, reused across updates on the CPU. The OS zeroes fresh memory page by page on
+ * first access, which takes a sixth as long as computing a gradient.
  *
- * <p>Of one size at a time: what has another is given up when a vector is taken.
+ * <p>The pool holds one size at a time: taking a vector of another size frees the pooled ones.
  */
 public final class GradientMemory {
     private static final List<Sum> SPARE = new ArrayList<>();
@@ -28,7 +28,7 @@ public final class GradientMemory {
         }
     }
 
-    /** A vector of zeros, to be given back. */
+    /** Returns a zeroed vector, which the caller must pass to {@code giveBack}. */
     static Sum take(ComputeSettings settings, long size) {
         Sum sum = settings.gpu().isPresent() ? Sum.of(settings, size) : spare(settings, size);
         sum.values().zero();
@@ -51,7 +51,7 @@ public final class GradientMemory {
         }
     }
 
-    /** Frees what no gradient uses. */
+    /** Frees the pooled vectors that are not in use. */
     public static synchronized void free() {
         SPARE.forEach(sum -> sum.owner().close());
         SPARE.clear();

@@ -11,17 +11,15 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Takes the time of lanes that work side by side, each in a thread of its own. The best round counts of those that fit
- * into a second, of two at least, after one that doesn't.
- *
- * @param lanes number of lanes
+ * Times concurrent lanes, each on its own thread. After one warm-up round, it runs at least two rounds and for at least
+ * a second, and reports the fastest.
  */
 public record LaneTimer(int lanes) {
     private static final int LEAST_ROUNDS = 2;
     private static final double LEAST_SECONDS = 1;
     private static final double NANOS = 1e9;
 
-    /** Seconds until the last lane is done with the work, which each of them does once in a round. */
+    /** Returns the seconds of the fastest round, in which each lane runs the work once. */
     public double seconds(Runnable work) {
         List<Callable<Object>> all = Collections.nCopies(lanes, Executors.callable(work));
         ExecutorService threads = Executors.newFixedThreadPool(lanes);

@@ -9,24 +9,24 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.natives.CudaDriver;
 
 /**
- * The libtorch of this JVM.
+ * Describes the libtorch loaded in this JVM.
  *
  * @param version such as {@code 2.7.1}
  * @param flavor {@code cpu}, or {@code cu128} for CUDA 12.8
  * @param place jar or folder that it came from
- * @param gpus GPUs that it can compute on
- * @param bfloat16 whether it computes bfloat16 on this processor; else float32 from the rounded weights
+ * @param gpus number of GPUs that it can use
+ * @param bfloat16 whether it computes in bfloat16 on this CPU; otherwise it uses float32 with the rounded weights
  */
 public record Libtorch(String version, String flavor, String place, int gpus, boolean bfloat16) {
-    /** What {@link #gpu} takes for a computation on the CPU. */
+    /** The argument of {@link #gpu} that selects the CPU. */
     public static final String NO_GPU = "none";
 
     /**
-     * The GPU that a process takes by itself.
+     * Resolves the {@code --gpu} option to a GPU index.
      *
-     * @param asked its number, {@value #NO_GPU}, or nothing for the first that libtorch can compute on
+     * @param asked an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any
      * @return empty to compute on the CPU
-     * @throws RunException if the GPU that is asked for isn't there
+     * @throws RunException if the requested GPU is not available
      */
     public static OptionalInt gpu(String asked) {
         if (asked.equals(NO_GPU) || (asked.isEmpty() && CudaDriver.gpus().isEmpty())) {
@@ -57,9 +57,9 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
     }
 
     /**
-     * Loads it, once for each JVM.
+     * Loads libtorch, once per JVM, and returns its description.
      *
-     * @throws RunException of kind RESOURCE if there is none that fits this machine
+     * @throws RunException of kind RESOURCE if no build is compatible with this machine
      */
     public static Libtorch loaded() {
         TorchRuntime runtime = TorchRuntime.instance();

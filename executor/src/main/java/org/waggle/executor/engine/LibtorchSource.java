@@ -16,46 +16,48 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Where this JVM would load libtorch from. It is looked at before DJL does, which answers a library that is missing or
- * of another version with a download.
+ * The location that this JVM would load libtorch from. It is validated before DJL starts, because DJL attempts a
+ * download if the library is missing or has the wrong version.
  *
  * @param version such as {@code 2.7.1}
  * @param flavor {@code cpu}, or {@code cu128} for CUDA 12.8
  * @param place jar or folder
  */
 record LibtorchSource(String version, String flavor, String place) {
-    /** Names a folder with {@code libtorch.so}, on a shared path or in an image; it wins over jars. */
+    /**
+     * Names a folder with {@code libtorch.so}, on a shared path or in a container image; takes precedence over jars.
+     */
     static final String FOLDER = "PYTORCH_LIBRARY_PATH";
 
-    /** Makes DJL look for another version; images of PyTorch's set it to their own. */
+    /** Overrides the version that DJL looks for; PyTorch's container images set it to their own. */
     static final String VERSION = "PYTORCH_VERSION";
 
-    /** Tells DJL which binding goes with a folder. */
+    /** Selects the JNI binding that DJL uses with a folder. */
     static final String FLAVOR = "PYTORCH_FLAVOR";
 
     private static final String JNI_ENTRY = "jnilib/pytorch.properties";
     private static final String JNI_LIBRARY = System.mapLibraryName("djl_torch");
     private static final String CPU = "cpu";
 
-    /** As {@code 2.7.1+cu126}. */
+    /** Matches versions such as {@code 2.7.1+cu126}. */
     private static final Pattern VERSION_NUMBER = Pattern.compile("\\d+\\.\\d+\\.[\\w.+]+");
 
     /**
-     * What a machine offers.
+     * The properties of a machine that determine which libtorch is loaded.
      *
-     * @param variables environment, and the properties of this JVM that DJL takes for it
+     * @param variables environment variables, and the system properties that DJL accepts in their place
      * @param classes class path
-     * @param platform in DJL's words, such as {@code linux-x86_64}
-     * @param flavor {@code cpu}, or the newest that its GPUs and CUDA's run-time library can do, such as {@code cu128}
+     * @param platform DJL's platform name, such as {@code linux-x86_64}
+     * @param flavor {@code cpu}, or the newest flavor that its GPUs and CUDA runtime support, such as {@code cu128}
      * @param hasDriver whether it has NVIDIA's driver
      */
     record Machine(
             Map<String, String> variables, ClassLoader classes, String platform, String flavor, boolean hasDriver) {}
 
     /**
-     * What is to be loaded.
+     * Finds the libtorch to load on a machine.
      *
-     * @throws RunException if there is no libtorch, or none that fits, or a variable would have DJL load another
+     * @throws RunException if there is no compatible libtorch, or a variable would make DJL load another
      */
     static LibtorchSource on(Machine machine) {
         String wanted = wanted(machine.classes());
@@ -94,13 +96,13 @@ record LibtorchSource(String version, String flavor, String place) {
             throw failure("%s=%s is version %s".formatted(FOLDER, named, version), wanted, machine.platform());
         }
         boolean cuda = Files.isRegularFile(folder.resolve(System.mapLibraryName("torch_cuda")));
-        // Without a driver a libtorch for CUDA computes on the CPU, by the binding for that.
+        // Without an NVIDIA driver, a CUDA build runs on the CPU, through the CPU binding.
         String flavor = cuda && machine.hasDriver() ? cudaFlavor(machine) : CPU;
         checkBinding(folder, wanted, flavor, machine);
         return new LibtorchSource(wanted, flavor, folder.toString());
     }
 
-    /** DJL also takes several folders, and the library itself. */
+    /** Returns the first folder that has libtorch. Like DJL, accepts a list of folders, or the library file itself. */
     private static Optional<Path> withLibrary(String named) {
         String library = System.mapLibraryName("torch");
         return Stream.of(named.split(File.pathSeparator))
@@ -110,7 +112,7 @@ record LibtorchSource(String version, String flavor, String place) {
                 .findFirst();
     }
 
-    /** A folder may have its own binding; else the environment says which one DJL takes. */
+    /** Checks that the environment variables select an available JNI binding, unless the folder has its own. */
     private static void checkBinding(Path folder, String wanted, String flavor, Machine machine) {
         String jni = jniVersion(machine.classes());
         String api = jni.substring(jni.lastIndexOf('-') + 1);
@@ -127,7 +129,7 @@ record LibtorchSource(String version, String flavor, String place) {
         }
     }
 
-    /** PyTorch's own archives and packages tell their version in a file beside the folder of libraries. */
+    /** Reads the version from the file that PyTorch's archives and packages put next to the library folder. */
     private static String versionBeside(Path folder, String otherwise) {
         return Stream.of("build-version", "version.py")
                 .map(name -> text(folder.toAbsolutePath().resolveSibling(name)))
@@ -156,7 +158,7 @@ record LibtorchSource(String version, String flavor, String place) {
         return machine.classes().getResource(binding) != null;
     }
 
-    /** The only CUDA that DJL binds in a version. */
+    /** Returns the CUDA flavor that has a JNI binding; each DJL version has only one. */
     private static String cudaFlavor(Machine machine) {
         return List.of("cu128", "cu126", "cu124").stream()
                 .filter(flavor -> isBound(machine, flavor))
@@ -164,7 +166,7 @@ record LibtorchSource(String version, String flavor, String place) {
                 .orElse("cu128");
     }
 
-    /** The version that the binding was built for, the first part of {@code 2.7.1-0.35.1}. */
+    /** Returns the libtorch version that the JNI binding was built for, the first part of {@code 2.7.1-0.35.1}. */
     private static String wanted(ClassLoader classes) {
         String version = jniVersion(classes);
         return version.isEmpty() ? "of any version" : version.substring(0, version.indexOf('-'));
@@ -188,7 +190,7 @@ record LibtorchSource(String version, String flavor, String place) {
                 "Cannot load libtorch %s: %s (%s)".formatted(wanted, found, remedy(wanted, platform)));
     }
 
-    /** What to do, for messages. */
+    /** Returns installation advice for error messages. */
     static String remedy(String version, String platform) {
         return "add pytorch-native-cpu-%1$s-%2$s.jar to the driver and executors with --jars or in Spark's jars folder; or set %3$s to a libtorch folder, such as torch/lib of the PyTorch package, which also supports GPUs; for executors use --conf spark.executorEnv.%3$s=…"
                 .formatted(version, platform, FOLDER);

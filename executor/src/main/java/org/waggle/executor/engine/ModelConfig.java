@@ -13,8 +13,8 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.failure.RunException;
 
 /**
- * {@code config.json} of Hugging Face transformers, in the style of version 4 or 5, for {@link ModelShape}. What the
- * engine cannot compute is refused by name rather than computed wrongly.
+ * Converts between a {@link ModelShape} and the {@code config.json} of Hugging Face transformers 4 or 5. Unsupported
+ * settings are rejected by name rather than computed incorrectly.
  */
 public final class ModelConfig {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -26,7 +26,7 @@ public final class ModelConfig {
      *
      * @param json content of {@code config.json}
      * @param where the file's path, for messages
-     * @throws org.waggle.common.failure.RunException if a key is missing, damaged or asks for what the engine lacks
+     * @throws org.waggle.common.failure.RunException if a key is missing, invalid or unsupported
      */
     public static ModelShape read(String json, String where) {
         try {
@@ -39,11 +39,11 @@ public final class ModelConfig {
     }
 
     /**
-     * Writes the configuration of a plain Llama as transformers 4 and 5 read it.
+     * Returns the configuration of a plain Llama, readable by transformers 4 and 5.
      *
      * @param shape a shape with default rotary embeddings and none of the optional parameters
-     * @param endOfSequence id of the token that ends a sequence
-     * @param padding id of the token that fills
+     * @param endOfSequence id of the EOS token
+     * @param padding id of the padding token
      */
     public static String write(DecoderShape shape, int endOfSequence, int padding) {
         double theta = shape.rotary().theta();
@@ -75,7 +75,7 @@ public final class ModelConfig {
         return config.toPrettyString() + "\n";
     }
 
-    /** The same configuration with another type of the weights; untouched where it says so already. */
+    /** Returns the configuration with another weight dtype; unchanged unless it declares a different one. */
     public static String withDtype(String json, String dtype) {
         try {
             ObjectNode config = (ObjectNode) JSON.readTree(json);

@@ -13,19 +13,19 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.LibtorchSource.Machine;
 
 /**
- * A jar of the class path that says it has libtorch.
+ * A jar on the class path that declares libtorch's native libraries.
  *
- * @param place its name
+ * @param place its file name
  * @param version such as {@code 2.7.1}
  * @param flavor {@code cpu}, or {@code cu128} for CUDA 12.8
  * @param platform such as {@code linux-x86_64}
- * @param isEmpty whether it only tells DJL to download
+ * @param isEmpty whether it is only a placeholder that makes DJL download the libraries
  */
 record NativesJar(String place, String version, String flavor, String platform, boolean isEmpty) {
     private static final String ENTRY = "native/lib/pytorch.properties";
     private static final String CUDA = "cu";
 
-    /** Those of a class path, in its order. */
+    /** Returns the libtorch jars in class path order. */
     static List<NativesJar> on(ClassLoader classes) {
         try {
             return Collections.list(classes.getResources(ENTRY)).stream()
@@ -36,14 +36,14 @@ record NativesJar(String place, String version, String flavor, String platform, 
         }
     }
 
-    /** The one that DJL takes, of all that suit the machine: the newest CUDA first, then the newest version. */
+    /** Returns the compatible jar that DJL would pick: the newest CUDA first, then the newest version. */
     static Optional<NativesJar> chosen(List<NativesJar> jars, Machine machine) {
         return jars.stream()
                 .filter(jar -> !jar.isEmpty && jar.platform.equals(machine.platform()) && jar.runsOn(machine.flavor()))
                 .max(Comparator.comparing(NativesJar::flavor).thenComparing(NativesJar::version));
     }
 
-    /** What speaks against it; nothing if it is empty. */
+    /** Returns why this jar cannot be used, or the empty string if it can. */
     String objection(String wanted, Machine machine) {
         if (isEmpty) {
             return "is a download placeholder without libraries";
@@ -65,7 +65,10 @@ record NativesJar(String place, String version, String flavor, String platform, 
                 : "is for CUDA, which this machine lacks";
     }
 
-    /** CUDA runs on its own version and newer ones; {@code cu128} has the form of all flavours since CUDA 10. */
+    /**
+     * A CUDA build needs its own CUDA version or a newer one. Since CUDA 10, flavors like {@code cu128} sort as
+     * strings.
+     */
     private boolean runsOn(String machine) {
         return !flavor.startsWith(CUDA) || (machine.startsWith(CUDA) && flavor.compareTo(machine) <= 0);
     }
@@ -90,7 +93,7 @@ record NativesJar(String place, String version, String flavor, String platform, 
         return properties;
     }
 
-    /** The jar of a URL {@code jar:file:/…/natives.jar!/native/…}. */
+    /** Returns the jar's file name from a URL like {@code jar:file:/…/natives.jar!/native/…}. */
     private static String place(URL url) {
         String text = url.toString();
         int end = text.indexOf('!');

@@ -6,7 +6,7 @@ public enum OptionalParameter {
     QUERY_KEY_VALUE_BIAS,
     /** Added to the attention's output. */
     OUTPUT_BIAS,
-    /** Added to gate and up products. */
+    /** Added to the outputs of the gate and up projections. */
     GATE_UP_BIAS,
     /** Added to the feed-forward layer's output. */
     DOWN_BIAS,

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Tokens of many sequences one after the other, without padding: first the roots, which begin at position 0, then the
- * branches, each of which goes on where a root ends. A token attends to what precedes it in its own row and, in a
- * branch, to the whole root.
+ * The tokens of many sequences, concatenated without padding. First come the roots, which start at position 0, then the
+ * branches, each of which continues a root, as a completion does a shared prompt. A token attends to the earlier tokens
+ * of its own row and, in a branch, to the whole root.
  */
 final class PackedTokens {
     private final IntStream.Builder ids = IntStream.builder();
@@ -18,15 +18,15 @@ final class PackedTokens {
     private final IntStream.Builder parentLengths = IntStream.builder();
     private int size;
 
-    /** A run of tokens. */
+    /** The token range of one root or branch. */
     private record Row(int start, int length) {
-        /** The token in a column; beyond the end, the last one. */
+        /** Returns the packed index of the token in a column, clamped to the last token. */
         int token(int column) {
             return start + Math.min(column, length - 1);
         }
     }
 
-    /** Adds a root; none may follow a branch. Returns the place of its first token. */
+    /** Adds a root and returns the index of its first token. All roots must precede the branches. */
     int root(int[] tokens, int length) {
         if (!branches.isEmpty() || length == 0) {
             throw new IllegalArgumentException("Invalid root: %d tokens after %d branches (must be >= 1 after none)"
@@ -36,7 +36,7 @@ final class PackedTokens {
         return add(tokens, length, 0);
     }
 
-    /** Adds a branch of a root, by the root's number. Returns the place of its first token. */
+    /** Adds a branch to the root with the given index, and returns the index of its first token. */
     int branch(int root, int[] tokens, int length) {
         if (length > 0) {
             branches.add(new Row(size, length));
@@ -61,20 +61,20 @@ final class PackedTokens {
         return size;
     }
 
-    /** [T, number of roots R, their padded length P, number of branches C, their padded length L]. */
+    /** Returns [tokens T, roots R, their padded length P, branches C, their padded length L]. */
     int[] sizes() {
         return new int[] {size, roots.size(), longest(roots), branches.size(), longest(branches)};
     }
 
     /**
-     * What the script calls the plan: ids [T], positions [T]; the token at each place of the padded rows [R, P] and [C,
-     * L]; the place of each token among those [T]; for each branch its root [C] and the root's length [C].
+     * Returns the script's {@code plan}, which concatenates: ids [T]; positions [T]; the packed index for each cell of
+     * the padded rows [R, P] and [C, L]; each token's cell [T]; each branch's root [C]; and that root's length [C].
      */
     int[] plan() {
         int[] padded = IntStream.concat(padded(roots), padded(branches)).toArray();
         int[] places = new int[size];
         for (int place = padded.length - 1; place >= 0; place--) {
-            places[padded[place]] = place; // the first of a token's places: the others are padding
+            places[padded[place]] = place; // keep a token's first cell; the others are padding
         }
         return List.of(
                         ids.build(),

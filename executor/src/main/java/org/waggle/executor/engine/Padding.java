@@ -3,9 +3,9 @@ package org.waggle.executor.engine;
 import java.util.Arrays;
 
 /**
- * Sizes that batches are padded to, so that the last bits of a sequence do not depend on what else is in the batch.
- * Found by trying (and watched by a test): products of fewer than four rows are rounded differently; so is attention
- * over a whole prompt whose length is no multiple of 16, and attention over a cache whose length is no multiple of 32.
+ * The padded sizes that make a sequence's rounding independent of its batch. They are empirical, and guarded by a test.
+ * Rounding differs for matrix multiplications with fewer than four rows, for prefill attention whose length is not a
+ * multiple of 16, and for attention over a KV cache whose length is not a multiple of 32.
  *
  * <p>Two limits remain, which only an isolated session avoids: see {@link #fewRows} and {@link #attentionClass}.
  */
@@ -37,16 +37,16 @@ final class Padding {
     }
 
     /**
-     * Returns equal numbers for padded lengths that keep their bits when padded to the longer one. A matrix product
-     * cuts a long sum into blocks whose size depends on the sum's length, zeros included.
+     * Returns a key that is equal for padded lengths at which attention gives bitwise identical results. A matrix
+     * multiplication splits a long sum into blocks whose size depends on the sum's length, zeros included.
      */
     static int attentionClass(int paddedLength) {
         return Math.max(SHORT, paddedLength);
     }
 
     /**
-     * Returns the most rows up to which oneDNN rounds a model's products alike. They are fewer if a matrix has few
-     * outputs and many inputs, as the gates of Qwen3.5 do.
+     * Returns the largest row count up to which oneDNN rounds a model's matrix multiplications identically. It is lower
+     * if a matrix has few outputs and many inputs, as the gates of Qwen3.5 do.
      */
     static int fewRows(ParameterLayout layout) {
         boolean narrow = layout.parameters().stream()
@@ -54,7 +54,7 @@ final class Padding {
         return narrow ? 16 : 64;
     }
 
-    /** [2, n]: the first array, then the second. */
+    /** Concatenates two arrays into the rows of a [2, n] tensor. */
     static int[] pairs(int[] first, int[] second) {
         int[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);

@@ -12,10 +12,10 @@ public final class ParameterLayout {
     /** Name of the embeddings in a checkpoint. */
     public static final String EMBEDDINGS = "model.embed_tokens.weight";
 
-    /** Name of the head in a checkpoint, of one that isn't tied. */
+    /** Name of an untied LM head in a checkpoint. */
     public static final String HEAD = "lm_head.weight";
 
-    /** Name of the values' rows, as transformers' classifiers have them. */
+    /** Name of the value head's weight, as in transformers' classifiers. */
     public static final String VALUES = "score.weight";
 
     /** Name of the value head's bias, which only a critic has. */
@@ -115,17 +115,16 @@ public final class ParameterLayout {
                 .sum();
     }
 
-    /** What the script calls p: (offset, rows, columns) each, columns 0 for a vector; [n * 3]. */
+    /** Returns (offset, rows, columns) for each tensor of the script's weight list, [n * 3]; a vector has 0 columns. */
     long[] cuts() {
         return cuts.stream().flatMapToLong(Arrays::stream).toArray();
     }
 
     /**
-     * Where a matrix of a layer lies among those that the script multiplies with: its number, four a layer, and the row
-     * at which it begins.
+     * Returns the index of the fused matrix (four per layer) that contains a layer's matrix, and its first row there.
      */
     long[] place(Parameter matrix) {
-        // Before them come the embeddings.
+        // Start at -2 to skip the embedding matrix.
         long number = -2;
         for (long[] cut : cuts) {
             number += cut[2] > 0 ? 1 : 0;

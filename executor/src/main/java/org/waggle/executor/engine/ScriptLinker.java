@@ -15,14 +15,14 @@ import org.waggle.common.failure.RunException;
 /**
  * Turns Python files of ordinary PyTorch into the TorchScript that libtorch compiles without Python.
  *
- * <p>Libtorch follows no imports. It wants functions and classes by their full name, methods of a class where it is
- * called from outside, and some of PyTorch's names in a spelling of its own. Every line keeps its number, so libtorch's
- * messages tell the place in the file.
+ * <p>Libtorch does not resolve imports. It needs fully qualified function and class names, entry points that are
+ * methods of a class, and its own spelling of some PyTorch names. Line numbers are preserved, so libtorch's errors
+ * point to the source line.
  */
 final class ScriptLinker {
     private static final Set<String> LIBRARIES = Set.of("torch", "typing");
 
-    /** PyTorch's names and libtorch's, which has numbers for types. The only script object is that of fbgemm.py. */
+    /** Maps PyTorch's names to libtorch's, where dtypes are integers. The only script object is that of fbgemm.py. */
     private static final Map<String, String> SPELLINGS = Map.of(
             "F.",
             "torch.",
@@ -45,7 +45,7 @@ final class ScriptLinker {
     private static final Pattern IMPORT = Pattern.compile("(?m)^(?:import .*|from (\\w+) import (\\([^)]*\\)|.*))$");
     private static final Pattern DEFINITION = Pattern.compile("(?m)^(?:def|class) (\\w+)");
 
-    /** A function where it is called, a class wherever it is named. */
+    /** Matches function calls and all references to classes. */
     private static final Pattern USE = Pattern.compile("(?<![\\w.])(?<!def )(?<!class )(?:\\w+(?=\\()|[A-Z]\\w*)");
 
     private final UnaryOperator<String> files;
@@ -56,13 +56,13 @@ final class ScriptLinker {
     }
 
     /**
-     * Links a file and all that it imports.
+     * Links a file and its transitive imports.
      *
      * @param className the class that gets the functions of the first file as its methods
      * @param first name of that file, without {@code .py}
-     * @param files the text of a file by its name
-     * @return the linked texts by the names of their files
-     * @throws RunException if a name means two things in a file, or nothing in the one that it is imported from
+     * @param files maps a file name to its source
+     * @return the linked sources by file name
+     * @throws RunException if a name is defined twice in a file, or imported from a file that does not define it
      */
     static Map<String, String> link(String className, String first, UnaryOperator<String> files) {
         ScriptLinker linker = new ScriptLinker(files);
@@ -127,12 +127,12 @@ final class ScriptLinker {
         return spelled;
     }
 
-    /** Leaves of what a pattern finds only the ends of its lines. */
+    /** Removes a pattern's matches but keeps their line breaks. */
     private static String blank(Pattern pattern, String text) {
         return pattern.matcher(text).replaceAll(found -> found.group().replaceAll("[^\n]+", ""));
     }
 
-    /** A class that has the functions of a text as methods; its head takes the place of the text's first lines. */
+    /** Wraps a source's functions in a class, whose header replaces the lines before the first definition. */
     private static String inClass(String name, String text) {
         Matcher function = DEFINITION.matcher(text);
         int begin = function.find() ? function.start() : text.length();

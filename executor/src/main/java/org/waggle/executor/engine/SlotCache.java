@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The KV cache, recurrent state and last hidden states of a session: tensors with a row for each slot (slots.py). They
- * take their shapes from the first prompts that are seated.
+ * take their shapes from the first prompts that are copied in.
  */
 final class SlotCache implements AutoCloseable {
     private final TorchPolicy policy;

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What each slot of a session holds, and in which row of the cache it lies. Rows are exchanged so that the slots that
- * are stepped stay in the first rows, and finished ones cost nothing.
+ * Tracks the length, pending token and cache row of each slot of a session. Rows are swapped to keep the active slots
+ * first, so that finished ones cost nothing.
  */
 final class SlotTable {
-    /** The slot's next token is drawn from what a prefill or an append left; there is no token to feed. */
+    /** Marks a slot with no token to feed: its next token is sampled from the output of a prefill or an append. */
     static final int NOTHING_TO_FEED = -1;
 
     private final int[] rowOf;
@@ -37,17 +37,17 @@ final class SlotTable {
         return slotOf[row];
     }
 
-    /** Tokens of a slot: prompt, appended and drawn ones. */
+    /** Returns a slot's total of prompt, appended and sampled tokens. */
     int length(int slot) {
         return lengths[slot];
     }
 
-    /** Token that was drawn but not fed yet, or {@link #NOTHING_TO_FEED}. */
+    /** Returns the token that was sampled but not yet fed, or {@link #NOTHING_TO_FEED}. */
     int pending(int slot) {
         return pending[slot];
     }
 
-    /** Tokens that a slot has drawn since it was seated or appended to. */
+    /** Returns the number of tokens sampled since the slot's prompt or last append. */
     int drawn(int slot) {
         return lengths[slot] - prompts[slot];
     }
@@ -84,18 +84,18 @@ final class SlotTable {
         }
     }
 
-    /** The longest sequence of any slot. */
+    /** Returns the maximum sequence length over all slots. */
     int longest() {
         return Arrays.stream(lengths).max().orElse(0);
     }
 
-    /** Rows up to and including the last one among some slots. */
+    /** Returns the highest row of the given slots, plus one. */
     int rowsUsed(int[] slots) {
         return Arrays.stream(slots).map(slot -> rowOf[slot]).max().orElse(-1) + 1;
     }
 
     /**
-     * Exchanges rows so that the given slots lie in the first rows.
+     * Swaps rows so that the given slots occupy the first rows.
      *
      * @return [2, n]: old row, new row of every slot that moved
      */

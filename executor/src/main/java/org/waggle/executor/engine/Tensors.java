@@ -47,17 +47,17 @@ final class Tensors {
         return tensor;
     }
 
-    /** The tensor's own memory, which lives no longer than the tensor. */
+    /** Returns a view of the tensor's memory, valid until the tensor is closed. */
     static LongBuffer longs(PtNDArray tensor) {
         return bytes(tensor).asLongBuffer();
     }
 
-    /** The tensor's own memory, which lives no longer than the tensor. */
+    /** Returns a view of the tensor's memory, valid until the tensor is closed. */
     static FloatBuffer floats(PtNDArray tensor) {
         return bytes(tensor).asFloatBuffer();
     }
 
-    /** The tensor's own memory, in the machine's byte order, which lives no longer than the tensor. */
+    /** Returns a view of the tensor's memory in native byte order, valid until the tensor is closed. */
     static ByteBuffer bytes(PtNDArray tensor) {
         return JniUtils.getByteBuffer(tensor, true);
     }

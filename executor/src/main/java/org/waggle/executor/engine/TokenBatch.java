@@ -7,9 +7,9 @@ import java.util.stream.LongStream;
 import org.waggle.common.data.TrainingSequence;
 
 /**
- * Sequences for one forward pass, and the tokens among them to score. Sequences that begin alike are a family, whose
- * prompt is computed once. What the model computes is packed without padding, and the last token of a sequence, from
- * which nothing is predicted, isn't computed.
+ * The sequences of one forward pass, and which of their tokens to score. Sequences that share a prompt form a family,
+ * whose prompt is computed once. Input tokens are packed without padding. A completion's last token is not an input,
+ * because nothing is predicted from it.
  */
 public final class TokenBatch {
     private final List<Family> families;
@@ -21,13 +21,13 @@ public final class TokenBatch {
     private final boolean returnsHiddenStates;
 
     /**
-     * Sequences that begin alike.
+     * Completions that share a prompt.
      *
      * @param prompt token ids, at least one
-     * @param completions what follows the prompt, each of any length; all of their tokens are scored
+     * @param completions token ids, of any length; all of them are scored
      */
     public record Family(int[] prompt, List<int[]> completions) {
-        /** Checks that there is something to predict from. */
+        /** Checks that the prompt is not empty. */
         public Family {
             if (prompt.length == 0) {
                 throw new IllegalArgumentException(
@@ -38,7 +38,7 @@ public final class TokenBatch {
     }
 
     /**
-     * What a policy reads whose sequences are more than token ids.
+     * Extra inputs for a policy that needs more than token ids, such as a diffusion model.
      *
      * @param sequences in the order in which they are scored
      * @param passTokens {@code micro-batch-tokens}, which a single training item may exceed
@@ -85,12 +85,12 @@ public final class TokenBatch {
         return returnsHiddenStates;
     }
 
-    /** Returns what it was made from; no sequences outside training. */
+    /** Returns the batch's source, which has no sequences outside training. */
     public Source source() {
         return source;
     }
 
-    /** A batch of families, at least one; tokens are scored in the order given. */
+    /** Creates a batch of one or more families; tokens are scored in the order given. */
     public static TokenBatch of(List<Family> families) {
         if (families.isEmpty()) {
             throw new IllegalArgumentException("Invalid batch: 0 sequences (must be >= 1)");
@@ -99,7 +99,7 @@ public final class TokenBatch {
     }
 
     /**
-     * A batch that scores each sequence's tokens from a given place on, each from what precedes it. Nothing is shared.
+     * Creates a batch that scores each sequence's tokens from a given index on. Prompts are not shared.
      *
      * @param firstScored for each sequence the index of the first token to score, from 1 to its length
      */
@@ -144,17 +144,17 @@ public final class TokenBatch {
         return sizes[0];
     }
 
-    /** What the model computes, by {@link PackedTokens#plan}. */
+    /** Returns the packed input; see {@link PackedTokens#plan}. */
     int[] plan() {
         return plan;
     }
 
-    /** By {@link PackedTokens#sizes}. */
+    /** Returns the packed input's dimensions; see {@link PackedTokens#sizes}. */
     int[] sizes() {
         return sizes;
     }
 
-    /** [2, N]: the computed token that predicts, and the token id to score there. */
+    /** Returns [2, N]: for each scored token, the packed index of the token that predicts it, and its own id. */
     int[] selection() {
         return Padding.pairs(predictors, targets);
     }

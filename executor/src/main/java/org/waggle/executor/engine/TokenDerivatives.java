@@ -1,14 +1,14 @@
 package org.waggle.executor.engine;
 
 /**
- * Derivatives of a loss with respect to what the policy says of each scored token.
+ * Derivatives of a loss with respect to the policy's outputs at each scored token.
  *
  * @param logp dL/dlogp, [N]
  * @param entropy dL/dentropy, [N]
  * @param values dL/dvalues, [values][N], or [0][N] for zeros
  */
 public record TokenDerivatives(float[] logp, float[] entropy, float[][] values) {
-    /** Derivatives of a loss that looks at no value. */
+    /** Creates the derivatives of a loss that does not use the value head. */
     public TokenDerivatives(float[] logp, float[] entropy) {
         this(logp, entropy, new float[0][]);
     }

@@ -4,12 +4,12 @@ import ai.djl.pytorch.engine.PtNDManager;
 import org.waggle.common.data.SamplingSettings;
 
 /**
- * Sampling settings as the script wants them.
+ * Sampling settings converted to TorchScript arguments.
  *
- * @param temperature divides the logits; 1 for greedy
+ * @param temperature divides the logits; 1 for greedy decoding
  * @param greedy whether the most likely token is taken
- * @param filters number of tokens kept, 1 - top-p or -1 for all, min-p; [3]
- * @param filtered whether any of the three drops a token
+ * @param filters [3]: top-k, 1 - top-p (-1 if disabled), min-p
+ * @param filtered whether any of the three filters is enabled
  */
 record TokenFilter(double temperature, boolean greedy, float[] filters, boolean filtered) {
     static TokenFilter of(SamplingSettings settings, int vocabulary) {
@@ -23,7 +23,6 @@ record TokenFilter(double temperature, boolean greedy, float[] filters, boolean 
                 kept < vocabulary || dropped >= 0 || settings.minP() > 0);
     }
 
-    /** Adds filters, temperature, greedy, filtered. */
     void addTo(TorchArguments arguments, PtNDManager scope) {
         arguments
                 .tensor(Tensors.floats(scope, filters, filters.length))

@@ -4,11 +4,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a policy says of the scored tokens of a {@link TokenBatch}, in their order.
+ * A policy's outputs for the scored tokens of a {@link TokenBatch}, in their order.
  *
- * @param logp log-probability under the softmax of logits / temperature, [N]; 0 of a judge
- * @param entropy entropy of that softmax in nats, [N]; 0 of a judge
- * @param values what is said of the text before each token, [values][N]
+ * @param logp log-probability under the softmax of logits / temperature, [N]; 0 without an LM head
+ * @param entropy entropy of that softmax in nats, [N]; 0 without an LM head
+ * @param values value head outputs for the prefix before each token, [values][N]
  * @param means of each token's Gaussian, [N][dimensions], for a closed-form KL divergence; empty for text
  * @param top1 1 where no token is more likely, else 0, [N]; empty if the policy has no vocabulary to rank
  */
@@ -23,7 +23,7 @@ public record TokenScores(float[] logp, float[] entropy, float[][] values, float
         this(logp, entropy, values, new float[0][]);
     }
 
-    /** False if one of them is NaN or infinite. */
+    /** Returns whether all log-probabilities, entropies and values are finite. */
     public boolean areFinite() {
         return Stream.concat(Stream.of(logp, entropy), Stream.of(values)).allMatch(TokenScores::areFinite);
     }

@@ -17,21 +17,21 @@ import org.waggle.common.architecture.Script;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/**
- * A TorchScript archive without weights: the engine's Python files, linked, and an object of the class that they
- * define.
- */
+/** Builds a TorchScript archive without weights: the engine's linked Python files, and an instance of their class. */
 final class TorchArchive {
     /** The general path of language models. */
     static final Api NETWORK_API = new Api("network_api", "architecture");
 
-    /** What {@link TorchModule} calls. */
+    /** The API that {@link TorchModule} calls. */
     static final Api MODULE_API = new Api("module_api", "module");
 
     private static final String CALLED = "api";
     private static final String CLASS = "Script";
 
-    /** An object of the class whose only attribute is that it is in training, as libtorch wants of every module. */
+    /**
+     * A pickled instance whose only attribute is {@code training = True}; libtorch requires that attribute of every
+     * module.
+     */
     private static final String PICKLE =
             "\u0080\u0002c__torch__.%s\n%s\nq\0)\u0081q\u0001}q\u0002(X\b\0\0\0training\u0088ub."
                     .formatted(CALLED, CLASS);
@@ -48,9 +48,9 @@ final class TorchArchive {
     record Api(String file, String imported) {}
 
     /**
-     * The engine's script, a text for each of its files.
+     * Returns the engine's linked sources by file name.
      *
-     * @param absent files whose operators libtorch lacks; it refuses to load what names them
+     * @param absent files to replace with fallbacks, because libtorch rejects a script that uses operators it lacks
      */
     static Map<String, String> script(Set<String> absent) {
         return ScriptLinker.link(CLASS, CALLED, file -> text(file, absent));

@@ -35,7 +35,7 @@ final class TorchArguments implements AutoCloseable {
         return own(IValue.from(value));
     }
 
-    /** A value that somebody else closes, such as the list of a policy's parameters. */
+    /** Appends a value without taking ownership, such as the list of a policy's parameters. */
     TorchArguments shared(IValue value) {
         all.add(value);
         return this;

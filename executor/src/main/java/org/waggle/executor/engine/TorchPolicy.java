@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 
-/** What the tuned and the general path share: their tensors, and calls into a script. */
+/** The base class of the tuned and the general path, which holds the tensors and calls into a script. */
 abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
     private final PolicyTensors tensors;
@@ -165,12 +165,12 @@ abstract class TorchPolicy implements Policy {
         return tensors.adapter();
     }
 
-    /** A new owner of native memory on the policy's device. */
+    /** Returns a new tensor manager on the policy's device. */
     PtNDManager scope() {
         return TorchRuntime.instance().manager(settings.device());
     }
 
-    /** Number of values that are trained. */
+    /** Returns the number of trainable parameters. */
     long trained() {
         Adapter adapter = adapter();
         return adapter == null ? layout().size() : adapter.layout().size();

@@ -27,13 +27,13 @@ import org.waggle.executor.natives.ProcessEnd;
 
 /** Loads libtorch and compiles scripts, once for each JVM. */
 final class TorchRuntime {
-    /** Names libraries that DJL loads behind libtorch. */
+    /** The variable that lists extra libraries for DJL to load after libtorch. */
     private static final String EXTENSION = "PYTORCH_EXTRA_LIBRARY_PATH";
 
     private static final String ONE_DNN = "onednn";
     private static final String RECORDING = "recording";
 
-    /** Where Linux says what its processors can do. */
+    /** Lists the CPU features on Linux. */
     private static final Path PROCESSORS = Path.of("/proc/cpuinfo");
 
     private static @Nullable TorchRuntime loaded;
@@ -97,7 +97,7 @@ final class TorchRuntime {
         }
     }
 
-    /** Whether this libtorch and processor can multiply float32 by float16 weights. */
+    /** Returns whether this libtorch and CPU can multiply float32 activations by float16 weights. */
     boolean packsFloat16() {
         return packsFloat16;
     }
@@ -108,18 +108,17 @@ final class TorchRuntime {
     }
 
     /**
-     * The type that values of a precision are held and computed in: the same, or float32 where the processor has no
-     * instructions for it, or libtorch no oneDNN. There it multiplies bfloat16 one number after the other, seven times
-     * slower.
+     * Returns the dtype in which values of a precision are stored and computed. It falls back to float32 if the CPU has
+     * no bfloat16 instructions or libtorch lacks oneDNN, because scalar bfloat16 multiplication is seven times slower.
      */
     Precision computed(Precision precision, Device device) {
         return device.isGpu() || precision == Precision.FLOAT32 || multipliesBfloat16 ? precision : Precision.FLOAT32;
     }
 
     /**
-     * Whether, on the CPU, queries, keys and values go forward in float32 where other products are in bfloat16
-     * (decision 0031). With AMX, Intel's instructions for matrices, log-probabilities are near enough without it, and
-     * it would cost more.
+     * Returns whether the CPU's forward pass computes queries, keys and values in float32 while other matrix
+     * multiplications use bfloat16 (decision 0031). With AMX, Intel's matrix instructions, log-probabilities are
+     * accurate enough without this, and it would cost more.
      */
     boolean widensHeads() {
         return !hasAmx;
@@ -133,7 +132,7 @@ final class TorchRuntime {
         }
     }
 
-    /** OneDNN and FBGEMM refuse to pack what the processor has no instructions for. */
+    /** Probes for CPU support: oneDNN and FBGEMM fail to pack a dtype that the CPU has no instructions for. */
     private boolean succeeds(String method, int argument) {
         try (TorchArguments arguments = new TorchArguments()) {
             script.run(1, method, arguments.integer(argument));
@@ -146,12 +145,12 @@ final class TorchRuntime {
         }
     }
 
-    /** A new owner of native memory; closing it frees every tensor made with it. */
+    /** Returns a new tensor manager; closing it frees every tensor made with it. */
     PtNDManager manager(Device device) {
         return (PtNDManager) Engine.getEngine(PtEngine.ENGINE_NAME).newBaseManager(device);
     }
 
-    /** Where this machine has libtorch. */
+    /** Locates libtorch on this machine. */
     static LibtorchSource source() {
         Offline.ensure();
         ClassLoader context = Thread.currentThread().getContextClassLoader();
@@ -164,7 +163,7 @@ final class TorchRuntime {
                 CudaDriver.isPresent()));
     }
 
-    /** As DJL reads them: a property stands for a variable that isn't set. */
+    /** Returns the environment variables as DJL reads them, with system properties as fallbacks. */
     private static Map<String, String> variables() {
         Map<String, String> variables = new HashMap<>();
         System.getProperties().stringPropertyNames().forEach(name -> variables.put(name, System.getProperty(name)));
@@ -174,8 +173,8 @@ final class TorchRuntime {
 
     private static TorchRuntime load() {
         LibtorchSource source = source();
-        // With a folder DJL would guess a flavour that it has no binding for, and take the version of whatever jar is
-        // there.
+        // Otherwise, given a folder, DJL would guess a flavor that it has no binding for, and take the
+        // version from any jar on the class path.
         System.setProperty(LibtorchSource.FLAVOR, source.flavor());
         System.setProperty(LibtorchSource.VERSION, source.version());
         try {
@@ -189,7 +188,7 @@ final class TorchRuntime {
         }
     }
 
-    /** With all of the script that this libtorch knows the operators of. */
+    /** Creates the runtime with every optional script file whose operators this libtorch supports. */
     private static TorchRuntime withAllOperators(PtNDManager owner) {
         if (variables().containsKey(EXTENSION)) {
             try {

@@ -38,7 +38,7 @@ final class TorchScript {
         this.script = script;
     }
 
-    /** Calls a method of the script that returns nothing of use. */
+    /** Calls a method of the script and discards the result. */
     void run(int threads, String method, TorchArguments arguments) {
         value(threads, method, arguments).close();
     }
@@ -74,7 +74,7 @@ final class TorchScript {
         return named(threads, method, inputs, manager, false);
     }
 
-    /** The tensor that a method of the script gives which computes nothing, called on the caller's own thread. */
+    /** Calls a script method that only creates a tensor view, on the caller's own thread. */
     PtNDArray view(String method, TorchArguments arguments, PtNDManager manager) {
         JniUtils.setGraphExecutorOptimize(false);
         try (IValue result = IValueUtils.runMethod(script, method, arguments.values())) {

@@ -1,6 +1,6 @@
 /**
- * The decoder: forward pass, backward pass and cached generation in libtorch. No other package knows tensors; what goes
- * in and out are Java arrays and little-endian bytes.
+ * The tensor engine: forward pass, backward pass and generation with a KV cache, in libtorch. No other package uses
+ * tensors; inputs and outputs are Java arrays and little-endian bytes.
  */
 @NullMarked
 package org.waggle.executor.engine;

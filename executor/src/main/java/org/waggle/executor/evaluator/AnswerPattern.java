@@ -6,7 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
 import org.waggle.common.failure.Check;
 
-/** Where in a completion its answer stands: at the last match with text of an expression, or in that match's group. */
+/** Extracts a completion's answer: the last non-blank match of a regular expression, or of its first capture group. */
 public final class AnswerPattern {
     private final Pattern pattern;
 
@@ -15,7 +15,7 @@ public final class AnswerPattern {
         this.pattern = Pattern.compile(expression);
     }
 
-    /** Refuses what is no regular expression. */
+    /** Rejects an invalid regular expression. */
     public static void check(String expression) {
         try {
             Pattern.compile(expression);
@@ -24,7 +24,7 @@ public final class AnswerPattern {
         }
     }
 
-    /** The answer that a completion gives, without space around it. */
+    /** Returns a completion's answer, if any, without surrounding whitespace. */
     public Optional<String> last(String text) {
         Matcher matcher = pattern.matcher(text);
         String last = "";

@@ -7,12 +7,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Task;
 
-/**
- * A task's problems as an evaluator asks them.
- *
- * @param task where they come from
- * @param evaluator who asks
- */
+/** A view of a task whose problems are rewritten by an evaluator, for example cut to a prefix. */
 public record AskedTask(Task task, Evaluator evaluator) implements Task {
     @Override
     public long size(Split split) {

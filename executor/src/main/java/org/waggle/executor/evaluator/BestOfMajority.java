@@ -23,8 +23,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 
 /**
- * Whether one of k answers is right that are chosen from N completions, in three ways. With π(a) = completions that
- * give answer a / N and r(a) the highest score that the judge gives one of them:
+ * Reports pass@k for three ways to select k answers from N completions. Let π(a) be the fraction of completions with
+ * answer a, and r(a) their highest score in the {@code judge} channel:
  *
  * <pre>
  * best-of-majority  the k answers with the largest r among those with π ≥ alpha
@@ -32,12 +32,12 @@ import org.waggle.common.spi.Evaluator;
  * majority          the k answers with the largest π
  * </pre>
  *
- * <p>Where fewer than k answers are frequent enough the next most frequent follow. Of equals the more frequent goes
- * first, then the one that was given first. A completion without an answer counts in N and is never chosen. An answer
- * is right if the first completion that gives it is.
+ * <p>If fewer than k answers are frequent enough, the next most frequent fill the rest. Ties go to the more frequent
+ * answer, then to the earlier one. A completion without an answer counts in N and is never selected. An answer is
+ * correct if its first completion is.
  *
- * <p>Paper: Best-of-Majority (arXiv:2510.03199). It gives each answer one score and doesn't say of which completion; we
- * take the highest, with which alpha = 0 is best-of-N as everybody knows it.
+ * <p>Paper: Best-of-Majority (arXiv:2510.03199). It does not specify which completion's score an answer gets. We take
+ * the highest, so that alpha = 0 is standard best-of-N.
  */
 @Doc("Reports pass@k for three ways to select answers: best-of-N by a reward model, majority voting, and"
         + " best-of-N among frequent answers (best-of-majority).")
@@ -69,15 +69,15 @@ public record BestOfMajority(
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
         implements Evaluator {
-    /** What an answer's share of the completions never reaches. */
+    /** An unreachable frequency threshold, so that answers are ranked by votes alone. */
     private static final double NEVER = 2;
 
     /**
-     * An answer.
+     * A distinct answer.
      *
-     * @param first the first completion that gives it
-     * @param votes completions that give it
-     * @param reward highest score of one of them
+     * @param first index of its first completion
+     * @param votes number of completions that give it
+     * @param reward their highest score
      */
     private record Answer(int first, int votes, double reward, boolean isRight) {
         private static final Comparator<Answer> BY_VOTES =
@@ -102,7 +102,7 @@ public record BestOfMajority(
         k = List.copyOf(k);
     }
 
-    /** Least share of the completions that each way of choosing asks for before it goes by the judge. */
+    /** Returns, for each selection method, the minimum frequency of the answers that are ranked by reward. */
     private Map<String, Double> shares() {
         return Map.of("best-of-majority", alpha, "best-of-n", 0.0, "majority", NEVER);
     }
@@ -144,7 +144,7 @@ public record BestOfMajority(
         return new ArrayList<>(answers.values());
     }
 
-    /** Answers that are frequent enough by the judge, then the others by their votes. */
+    /** Returns the frequent answers sorted by reward, followed by the others sorted by votes. */
     private static List<Answer> ranked(List<Answer> answers, Predicate<Answer> isFrequent) {
         return Stream.concat(
                         answers.stream().filter(isFrequent).sorted(Answer.BY_REWARD),

@@ -14,7 +14,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 
-/** Another evaluator's metrics, over all problems and over those of each kind, such as {@code bf/pass@1}. */
+/** Reports another evaluator's metrics overall and per value of a column, such as {@code bf/pass@1}. */
 @Doc("Reports another evaluator's metrics overall and per value of a column, such as bf/pass@1.")
 public record ByColumn(
         @Doc("Column to group by, such as kind in the reasoning-gym task.")

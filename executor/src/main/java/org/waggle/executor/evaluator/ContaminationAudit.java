@@ -19,12 +19,12 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Evaluator;
 
 /**
- * Whether a model knows the problems that it is measured on. It gets the beginning of each question and goes on with
- * the most likely tokens: who has read the question before writes its rest ({@code exact-match}, {@code rouge-l}), and
- * answers what it was never asked ({@code pass@1}).
+ * Detects test set contamination by greedily continuing a prefix of each question. A model that has memorized the
+ * question reproduces the rest ({@code exact-match}, {@code rouge-l}), and answers it from the prefix alone
+ * ({@code pass@1}).
  *
- * <p>Paper: "Reasoning or Memorization?" (arXiv:2507.10532), which takes shares of 0.4, 0.6 and 0.8. A completion is
- * compared as far as the rest of the question goes.
+ * <p>Paper: "Reasoning or Memorization?" (arXiv:2507.10532), which uses prefix fractions of 0.4, 0.6 and 0.8. For the
+ * comparison, a completion is truncated to the length of the rest of the question.
  */
 @Doc("Detects test set contamination by letting the model continue a prefix of each held-out prompt.")
 public record ContaminationAudit(
@@ -59,7 +59,7 @@ public record ContaminationAudit(
         stop = List.copyOf(stop);
     }
 
-    /** What judges the answers. */
+    /** Returns the evaluator that grades the answers. */
     private Greedy greedy() {
         return new Greedy(problems, channel, threshold, maxTokens, stop);
     }

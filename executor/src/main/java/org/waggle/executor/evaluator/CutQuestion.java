@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A question in two parts, cut between words, or between characters where it has no white space.
+ * A question split in two between words, or between characters if it has no whitespace.
  *
- * @param beginning what is asked
- * @param rest what follows, with the white space between; empty where there is nothing to cut
+ * @param beginning the prefix used as the prompt
+ * @param rest the remainder, with its leading whitespace; empty if the question is too short to split
  */
 record CutQuestion(String beginning, String rest) {
     private static final String SPACE = "\\s+";
 
-    /** Cuts a question behind a share of its words, at least one. */
+    /** Splits a question after a fraction of its words, at least one. */
     static CutQuestion of(String question, double share) {
         boolean hasWords = question.strip().split(SPACE).length > 1;
         int wanted = Math.max(1, (int) (share * units(question, hasWords).size()));
@@ -33,7 +33,7 @@ record CutQuestion(String beginning, String rest) {
         return at;
     }
 
-    /** Words, or characters. */
+    /** Splits a text into words or code points. */
     private static List<String> units(String text, boolean hasWords) {
         return hasWords
                 ? Arrays.stream(text.strip().split(SPACE))
@@ -42,7 +42,7 @@ record CutQuestion(String beginning, String rest) {
                 : text.codePoints().mapToObj(Character::toString).toList();
     }
 
-    /** How a completion of the beginning goes on, compared with the rest. */
+    /** Compares a completion of the prefix with the true remainder. */
     Likeness likeness(String completion) {
         boolean hasWords = (beginning + rest).strip().split(SPACE).length > 1;
         List<String> wanted = units(rest, hasWords);
@@ -52,10 +52,10 @@ record CutQuestion(String beginning, String rest) {
     }
 
     /**
-     * How like the true rest a completion is, as far as that goes.
+     * The similarity between the true remainder and a completion truncated to its length.
      *
      * @param isExact whether each word is the same
-     * @param rougeL ROUGE-L: the longest common subsequence over the mean length
+     * @param rougeL ROUGE-L: the length of the longest common subsequence divided by the mean length
      */
     record Likeness(boolean isExact, double rougeL) {}
 

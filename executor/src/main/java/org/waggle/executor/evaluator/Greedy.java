@@ -19,8 +19,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Evaluator;
 
 /**
- * One completion of each problem, of the most likely tokens: what it scores, and whether that is enough. It has no
- * noise of drawing, and costs a completion a problem.
+ * Reports mean score and accuracy with greedy decoding. It has no sampling noise and costs one completion per problem.
  */
 @Doc("Reports mean reward (mean-score) and accuracy (pass@1) on the held-out set with greedy decoding.")
 public record Greedy(

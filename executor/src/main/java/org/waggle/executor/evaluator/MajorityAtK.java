@@ -13,10 +13,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
 
 /**
- * The probability that the answer which most of k completions give is right, from n completions, without bias: the mean
- * over all subsets of k of them, computed exactly ({@link MajorityVote}). Of answers with equally many votes one is
- * drawn evenly; a completion without an answer doesn't vote, and an answer is right if the first completion that gives
- * it is.
+ * An unbiased estimate, from n completions, of the accuracy of majority voting over k: the exact mean over all subsets
+ * of size k ({@link MajorityVote}). Ties are broken uniformly at random. A completion without an answer does not vote,
+ * and an answer is correct if its first completion is.
  *
  * <p>Paper: Self-consistency (arXiv:2203.11171), which votes once over all completions: k = n.
  */

@@ -21,13 +21,13 @@ record MajorityVote(int completions, List<Answer> answers) {
      * @param right whether it is correct
      */
     record Answer(int votes, boolean right) {
-        /** The answer with the votes of another completion; what the first one was stays. */
+        /** Adds another completion's votes, keeping the correctness of the first. */
         Answer and(Answer other) {
             return new Answer(votes + other.votes, right);
         }
     }
 
-    /** The probability that k completions drawn without replacement elect a right answer. */
+    /** Returns the probability that a correct answer wins among k completions sampled without replacement. */
     double correct(int k) {
         double favourable = 0;
         for (int winner = 0; winner < answers.size(); winner++) {
@@ -39,7 +39,9 @@ record MajorityVote(int completions, List<Answer> answers) {
         return favourable / binomial(completions, k);
     }
 
-    /** Ways to choose the rest so that a winner with that many votes stays one, ties shared. */
+    /**
+     * Counts the ways to choose the other completions so that an answer wins with these votes; ties count fractionally.
+     */
     private double won(int winner, int votes, int rest) {
         double[][] ways = new double[rest + 1][answers.size() + 1];
         ways[0][0] = 1;
@@ -58,7 +60,7 @@ record MajorityVote(int completions, List<Answer> answers) {
         return won;
     }
 
-    /** The ways once another answer has had its say; [chosen][ties]. */
+    /** Extends the counts, [chosen][ties], by another answer that gets at most {@code most} of its votes. */
     private static double[][] with(double[][] before, int votes, int most) {
         double[][] after = new double[before.length][before[0].length];
         for (int chosen = 0; chosen < before.length; chosen++) {

@@ -17,8 +17,8 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
 
 /**
- * The mean score of drawn completions: the expected reward that a policy is trained for. {@code greedy} says what its
- * most likely completion scores, which may be far from it where many replies are possible.
+ * Reports the mean score of sampled completions, which estimates the expected reward that training maximizes. The score
+ * from {@code greedy} can be very different when many completions are plausible.
  */
 @Doc("Reports the mean reward (mean-score) of sampled completions on the held-out set, for continuous" + " rewards.")
 public record MeanScore(

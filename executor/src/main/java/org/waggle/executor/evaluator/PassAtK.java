@@ -10,7 +10,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.SamplingSettings;
 
 /**
- * The probability that at least one of k completions is correct, from n completions of which c are, without bias:
+ * An unbiased estimate of the probability that at least one of k completions is correct, given c correct ones out of n:
  *
  * <pre>pass@k = 1 - C(n - c, k) / C(n, k)</pre>
  *

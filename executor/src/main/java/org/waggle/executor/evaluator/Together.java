@@ -13,9 +13,9 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Evaluator;
 
 /**
- * Several evaluators that look at the same completions.
+ * Runs several evaluators on the same completions.
  *
- * @param evaluators at least one, which ask for the same
+ * @param evaluators at least one, all with the same problems, sample count and sampling settings
  */
 public record Together(List<Evaluator> evaluators) implements Evaluator {
     /** Copies the list. */

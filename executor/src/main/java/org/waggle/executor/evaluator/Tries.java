@@ -16,22 +16,22 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Evaluator;
 
-/** An evaluator that tries a problem several times, and asks of k tries, for each k, what they are worth. */
+/** An evaluator that samples several completions per problem and reports a metric for each k, such as pass@k. */
 interface Tries extends Evaluator {
-    /** The k that it reports. */
+    /** Returns the values of k to report. */
     List<Integer> k();
 
-    /** Channel that says what is correct. */
+    /** Returns the reward channel that determines correctness. */
     String channel();
 
-    /** Score from which a completion is correct. */
+    /** Returns the minimum score of a correct completion. */
     double threshold();
 
-    /** Name of its metric for a k. */
+    /** Returns the metric's name for a value of k. */
     String name(int count);
 
     /**
-     * What k of the completions are worth, as a function of k.
+     * Returns the metric as a function of k.
      *
      * @param right whether each completion is correct, [completions]
      */
@@ -42,7 +42,7 @@ interface Tries extends Evaluator {
         return k().stream().map(this::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** For those k that the completions are enough for: a reward may have failed on some. */
+    /** Returns the metric for each k up to the number of completions, which is lower if a reward failed on some. */
     @Override
     default SortedMap<String, Double> measure(ScoredGroup group) {
         boolean[] right = right(group);
@@ -73,7 +73,7 @@ interface Tries extends Evaluator {
         return objection(channel(), channels);
     }
 
-    /** What a channel says of a group. */
+    /** Returns a group's scores in a reward channel, which must exist. */
     static Scores scores(String channel, ScoredGroup group) {
         Scores scores = group.channels().get(channel);
         if (scores == null) {
@@ -84,7 +84,7 @@ interface Tries extends Evaluator {
         return scores;
     }
 
-    /** Complains about a channel that isn't there. */
+    /** Returns an error message if the channel does not exist, otherwise the empty string. */
     static String objection(String channel, Collection<String> channels) {
         return channels.contains(channel)
                 ? ""

@@ -3,15 +3,15 @@ package org.waggle.executor.gradient;
 import java.io.Serializable;
 import org.waggle.common.data.Completion;
 
-/** The policy that a completion counts as drawn by: what the importance ratios of its tokens are against. */
+/** The policy that a completion is treated as sampled from: the denominator of its importance ratios. */
 public interface BehaviourPolicy extends Serializable {
-    /** Log-probabilities of a completion's tokens, [tokens]; NaN for whatever the trained policy says: ratio 1. */
+    /** Returns a completion's log-probabilities, [tokens]. NaN stands for the current policy's, giving a ratio of 1. */
     float[] logp(Completion completion);
 
-    /** What a completion's loss is multiplied by. */
+    /** Returns the weight of a completion's loss. */
     double weight(Completion completion);
 
-    /** The policy that drew the completion, as it was recorded then. */
+    /** Uses the log-probabilities recorded at sampling time. */
     record Recorded() implements BehaviourPolicy {
         @Override
         public float[] logp(Completion completion) {

@@ -10,12 +10,12 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.executor.engine.Policy;
 
 /**
- * Notes of completions what the policy's critic says of them, while the policy that drew them is open.
+ * Records the critic's value estimates in completions, while the policy that sampled them is still loaded.
  *
- * @param microBatchTokens largest number of computed tokens of a pass
+ * @param microBatchTokens maximum tokens per forward pass
  */
 public record CriticValues(int microBatchTokens) implements Serializable {
-    /** The groups with the values in the traces of their completions. */
+    /** Returns the groups with the values added to their completions' traces. */
     public List<Group> noted(Policy policy, List<Group> groups) {
         float[][][] values = new SequenceValues(microBatchTokens).of(policy, DrawnSequences.of(groups));
         return DrawnSequences.noted(
@@ -30,7 +30,7 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 .toArray(float[][]::new);
     }
 
-    /** Returns the value head's part of them, [completions][tokens]. */
+    /** Returns the value head's own output, without any initial values, [completions][tokens]. */
     public static float[][] ofHead(ScoredGroup group) {
         return group.group().completions().stream()
                 .map(completion ->

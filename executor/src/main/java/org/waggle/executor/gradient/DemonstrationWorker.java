@@ -16,13 +16,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.tokenizer.Prompts;
 
-/**
- * Makes training items of a task's demonstrations.
- *
- * @param task where problems come from
- * @param runSeed seed of the run
- * @param shape of the model
- */
+/** Turns a task's demonstrations into SFT training items. */
 public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape shape) implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {

@@ -7,11 +7,11 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.TrainingSequence;
 
-/** Completions as sequences that are only scored. */
+/** Converts sampled completions to sequences for scoring without gradients. */
 final class DrawnSequences {
     private DrawnSequences() {}
 
-    /** Those of all groups, one after the other. */
+    /** Returns the sequences of all groups' completions, in order. */
     static List<TrainingSequence> of(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.completions().stream()
@@ -24,7 +24,7 @@ final class DrawnSequences {
                 .toList();
     }
 
-    /** The groups with what is noted of each completion, given its place in {@link #of}. */
+    /** Returns the groups with each completion mapped by a function that also gets its index in {@link #of}. */
     static List<Group> noted(List<Group> groups, BiFunction<Integer, Completion, Completion> note) {
         List<Group> noted = new ArrayList<>();
         int next = 0;

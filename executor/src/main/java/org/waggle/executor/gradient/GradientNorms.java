@@ -9,19 +9,19 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.Policy;
 
 /**
- * Notes of completions how large the gradient of their log-probability is, for allocators that go by it.
+ * Records the norm of the LM head gradient of each completion's log-probability, for allocators that use it.
  *
- * @param microBatchTokens largest number of computed tokens of a pass
+ * @param microBatchTokens maximum tokens per forward pass
  */
 public record GradientNorms(int microBatchTokens) implements Serializable {
-    /** The groups with {@link Completion#GRADIENT_NORM} of each completion, by the policy that drew them. */
+    /** Adds {@link Completion#GRADIENT_NORM} to every completion, computed with the policy that sampled it. */
     public List<Group> noted(Policy policy, List<Group> groups) {
         float[] norms = norms(policy, groups);
         return DrawnSequences.noted(
                 groups, (place, completion) -> completion.with(Completion.GRADIENT_NORM, Float.toString(norms[place])));
     }
 
-    /** Of the completions of all groups, one after the other. */
+    /** Returns the norms of all groups' completions, in order. */
     private float[] norms(Policy policy, List<Group> groups) {
         List<TrainingSequence> sequences = DrawnSequences.of(groups);
         float[] norms = new float[sequences.size()];

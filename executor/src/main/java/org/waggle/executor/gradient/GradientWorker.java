@@ -20,12 +20,12 @@ import org.waggle.executor.guard.Guarded;
 /**
  * Computes the gradient of one lane: micro-batch by micro-batch, in a fixed order.
  *
- * @param objective loss that is descended
- * @param totals sums over all lanes of the update, that the loss is divided by
+ * @param objective the loss to minimize
+ * @param totals sums over all lanes of the update, which normalize the loss
  * @param temperature divides the logits, as it did when the completions were sampled; above 0
- * @param microBatchTokens largest number of computed tokens of a pass
- * @param ratios what the policy is compared with
- * @param gap measures and corrects the gap to the sampler; null where nothing was sampled, or the policy has changed
+ * @param microBatchTokens maximum tokens per forward pass
+ * @param ratios source of the old log-probabilities in importance ratios
+ * @param gap measures and corrects the sampler mismatch; null if nothing was sampled, or the policy has changed
  */
 public record GradientWorker(
         Guarded<Objective> objective,
@@ -50,8 +50,8 @@ public record GradientWorker(
     /**
      * Adds the gradient of the items to the accumulator.
      *
-     * @param reference the policy of a KL penalty, if the objective has one
-     * @return what to report, {@code loss} among it
+     * @param reference the reference policy, if the objective uses one
+     * @return metrics, including {@code loss}
      */
     public WeightedSums run(List<TrainingItem> items, GradientAccumulator gradient, @Nullable Policy reference) {
         return run(items, gradient.policy(), reference, (tokens, loss) -> gradient.add(tokens, temperature, loss));
@@ -97,7 +97,7 @@ public record GradientWorker(
         return gap == null ? sequence.advantage() : gap.corrected(sequence, logp, sums);
     }
 
-    /** What the objective says of each item; the report is added to the sums. */
+    /** Returns each item's validated loss, and adds its metrics to the sums. */
     private List<ItemLoss> losses(List<ItemScores> items, WeightedSums sums) {
         List<ItemLoss> losses = objective.askEach(
                 items,

@@ -5,15 +5,15 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.executor.tokenizer.Prompts;
 
-/** Makes training items of what a task says of its problems. */
+/** Turns a task's supervised examples into training items. */
 @FunctionalInterface
 public interface ItemMaker extends Serializable {
     /**
-     * The item of one training problem.
+     * Returns the item for one training problem.
      *
-     * @param id what the item is called
-     * @param index of the problem
-     * @throws org.waggle.common.failure.RunException if it is longer than the model takes
+     * @param id the item's group id
+     * @param index the problem's index
+     * @throws org.waggle.common.failure.RunException if it exceeds the model's context length
      */
     TrainingItem item(Prompts prompts, GroupId id, long index);
 

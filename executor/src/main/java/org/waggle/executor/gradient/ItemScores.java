@@ -6,12 +6,12 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * A training item with what the models say of it.
+ * A training item with the model outputs that its loss needs.
  *
- * @param sequences of its completions' tokens, in the item's order
+ * @param sequences the per-token arrays of each completion, in the item's order
  */
 record ItemScores(TrainingItem item, List<TokenArrays> sequences) {
-    /** What it is, for messages. */
+    /** Describes the item for error messages. */
     String about() {
         return "group %s, samples %s".formatted(item.group(), Arrays.toString(item.samples()));
     }

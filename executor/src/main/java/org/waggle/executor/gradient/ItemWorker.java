@@ -19,10 +19,10 @@ import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * Turns picked completions into training items with their advantages.
+ * Turns selected completions into training items with their advantages.
  *
  * @param estimators fitted to the batch of each node, [nodes]
- * @param behaviour which policy a completion counts as drawn by
+ * @param behaviour provides the old log-probabilities and loss weights
  */
 public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, BehaviourPolicy behaviour)
         implements Serializable {
@@ -32,8 +32,8 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     }
 
     /**
-     * Advantages of a group's completions, [completions][tokens]. There are none for a completion that was dropped, and
-     * for what is left of a group where that is too little to compare.
+     * Returns a group's advantages, [completions][tokens]. A dropped completion's row is empty, and all rows are if
+     * dropping leaves too few completions for the estimator.
      */
     public float[][] advantages(ScoredGroup group) {
         int[] places = group.places();
@@ -58,7 +58,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
                 "group " + group.group().id(), it -> checked(estimator, group.group(), it.estimate(group)));
     }
 
-    /** The advantages, if there is a finite one for each token of each completion. */
+    /** Returns the advantages after checking that every token has a finite one. */
     private static float[][] checked(Guarded<?> estimator, Group group, float[][] advantages) {
         String about = "group " + group.id();
         estimator.check(
@@ -86,7 +86,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return estimators.stream().anyMatch(estimator -> estimator.component().choosesTokens());
     }
 
-    /** The group with only those tokens counting that its estimator lets count. */
+    /** Returns the group with its estimator's loss mask applied. */
     public ScoredGroup counted(ScoredGroup group) {
         Guarded<AdvantageEstimator> estimator =
                 estimators.get(group.group().id().node());
@@ -105,7 +105,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return new ScoredGroup(group.group().with(completions), group.channels(), group.rewards());
     }
 
-    /** Which tokens count, if that is said of each. */
+    /** Returns the loss mask after checking that it has one entry per token. */
     private static boolean[][] checked(Guarded<?> estimator, Group group, boolean[][] counted) {
         int[] wanted = group.completions().stream().mapToInt(Completion::length).toArray();
         int[] said = Stream.of(counted).mapToInt(tokens -> tokens.length).toArray();
@@ -117,7 +117,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return counted;
     }
 
-    /** The item of a pick. */
+    /** Returns the training item for a selector's pick. */
     public TrainingItem item(ScoredGroup group, Pick pick, float[][] advantages) {
         List<TrainingSequence> sequences = new ArrayList<>();
         double weight = pick.weight();
@@ -149,7 +149,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         return rest;
     }
 
-    /** What the critic learns of a completion, if there is one. */
+    /** Returns a completion's value targets, if the estimator uses a critic. */
     private ValueTargets targets(ScoredGroup group, int place) {
         Guarded<AdvantageEstimator> estimator =
                 estimators.get(group.group().id().node());

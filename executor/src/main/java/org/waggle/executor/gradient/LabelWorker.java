@@ -17,13 +17,11 @@ import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * Makes training items of a task's labelled replies: the last token of each labelled step counts, and its advantage is
- * the label.
+ * Turns a task's labelled completions into training items. Only the last token of each labelled step is trained, and
+ * its advantage holds the label.
  *
- * @param task where problems come from
- * @param runSeed seed of the run
- * @param maxPositions longest sequence that the model takes
- * @param steps how a reply falls into steps
+ * @param maxPositions the model's context length
+ * @param steps splits a completion into steps
  */
 public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Steps steps) implements ItemMaker {
     @Override

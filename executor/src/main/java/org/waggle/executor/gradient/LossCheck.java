@@ -8,15 +8,14 @@ import org.waggle.common.spi.TokenArrays;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * Checks what an objective answers.
+ * Validates the loss and derivatives that an objective returns.
  *
- * @param objective who answered
- * @param about the item, for messages
+ * @param about describes the item in error messages
  */
 record LossCheck(Guarded<Objective> objective, String about) {
     /**
-     * The loss, if it has derivatives for each token. What isn't finite is the objective's fault only if all that it
-     * was told is finite; else the numbers went wrong before, and the norm of the gradient tells.
+     * Returns the loss after checking that it has derivatives for each token. A non-finite result is blamed on the
+     * objective only if its inputs are finite; otherwise the error arose earlier, and shows in the gradient norm.
      */
     ItemLoss checked(ItemLoss loss, List<TokenArrays> sequences) {
         int count = loss.derivatives().size();

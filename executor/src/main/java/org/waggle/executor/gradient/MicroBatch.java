@@ -15,10 +15,11 @@ import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 
 /**
- * The items of one forward and backward pass: between sequences, as objectives see them, and one flat row of tokens.
+ * The items of one forward and backward pass. Converts between the per-sequence arrays of objectives and the engine's
+ * flat row of tokens.
  *
- * <p>A value is said of the text before each token. Where values are wanted, so is that of the whole text: each
- * sequence then has one more place in the row, of a token that would follow.
+ * <p>The value at a token is that of the prefix before it. So when values are requested, each sequence gets one extra
+ * position, for the value of the whole text.
  */
 final class MicroBatch {
     private final List<TrainingItem> items;
@@ -27,7 +28,7 @@ final class MicroBatch {
     private final boolean hasHiddenStates;
     private final int places;
 
-    /** @param values number of values that are wanted of each place, 0 for none */
+    /** Creates a micro-batch that reads {@code values} value head outputs per position, 0 for none. */
     MicroBatch(List<TrainingItem> items, int values) {
         this(items, values, false);
     }
@@ -46,12 +47,12 @@ final class MicroBatch {
         return new MicroBatch(items, model.values() + model.hidden(), true);
     }
 
-    /** Places of a sequence in the row. */
+    /** Returns the number of positions that a sequence takes in the flat row. */
     private int places(TrainingSequence sequence) {
         return sequence.tokens().length + (values > 0 ? 1 : 0);
     }
 
-    /** Neighbours with the same prompt share it. */
+    /** Returns the token batch, in which adjacent sequences with the same prompt share it. */
     TokenBatch tokens() {
         List<TokenBatch.Family> families = new ArrayList<>();
         List<int[]> completions = new ArrayList<>();
@@ -73,9 +74,9 @@ final class MicroBatch {
     }
 
     /**
-     * What ratios are against, [N].
+     * Returns the old log-probabilities for importance ratios, [N].
      *
-     * @param logp what the policy says now, [N]; taken where a sequence has NaN
+     * @param logp the current policy's log-probabilities, [N]; used where a sequence has NaN
      */
     float[] oldLogp(float[] logp) {
         float[] flat = logp.clone();
@@ -91,11 +92,11 @@ final class MicroBatch {
     }
 
     /**
-     * The items as objectives see them.
+     * Splits the flat arrays into the per-item inputs of an objective.
      *
-     * @param oldLogp what ratios are against, [N]
-     * @param refLogp what the reference says, [N]
-     * @param advantages gives a sequence's, [tokens], from what the policy says of it
+     * @param oldLogp old log-probabilities for importance ratios, [N]
+     * @param refLogp the reference policy's log-probabilities, [N]
+     * @param advantages maps a sequence and its current log-probabilities to its advantages, [tokens]
      */
     List<ItemScores> items(
             TokenScores scores,
@@ -157,7 +158,7 @@ final class MicroBatch {
         return own;
     }
 
-    /** Derivatives of the losses of all items for all places, [N]. */
+    /** Concatenates the items' loss derivatives into flat arrays, [N]. */
     TokenDerivatives derivatives(List<ItemLoss> losses) {
         TokenDerivatives all = new TokenDerivatives(new float[places], new float[places], new float[values][places]);
         int at = 0;

@@ -14,16 +14,16 @@ import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.TokenBatch;
 
 /**
- * Cuts training items into micro-batches: one forward and backward pass each.
+ * Splits training items into micro-batches of one forward and backward pass each.
  *
- * <p>Neighbours with the same prompt are a family. Families are sorted by their longest sequence, equals in the order
- * given, so that attention has little to pad, and their items put together for as long as the tokens that the model
- * computes stay within the limit: the shared cost once for each family and micro-batch, plus each sequence's own. Items
- * stay whole; one that is larger than the limit by itself makes a micro-batch of its own.
+ * <p>Adjacent items with the same prompt form a family. Families are stably sorted by their longest sequence, to reduce
+ * padding in attention. Their items are then packed greedily up to the token limit, counting the shared cost once per
+ * family and micro-batch, plus each sequence's own. Items are never split; one that exceeds the limit gets its own
+ * micro-batch.
  *
  * <p>On a GPU the {@link PaddedSize} must stay within the limit too.
  *
- * @param tokens largest number of computed tokens of a micro-batch, at least 1
+ * @param tokens maximum computed tokens per micro-batch, at least 1
  * @param cost the policy's cost of a sequence
  */
 public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> cost) {
@@ -34,7 +34,7 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
         Check.that(tokens >= 1, "micro-batch-tokens", tokens, "must be >= 1");
     }
 
-    /** The micro-batches of some items, the shortest first; a function of the items and their order. */
+    /** Returns the micro-batches, shortest families first. The result depends only on the items and their order. */
     public List<List<TrainingItem>> cut(List<TrainingItem> items) {
         List<List<TrainingItem>> batches = new ArrayList<>();
         List<TrainingItem> batch = new ArrayList<>();
@@ -65,14 +65,14 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
         return batches;
     }
 
-    /** The same of sequences that are only scored: an item for each, whose sample is its place among them. */
+    /** Splits sequences for scoring. Each becomes an item whose sample number is its index in the list. */
     List<List<TrainingItem>> cutEach(List<TrainingSequence> sequences) {
         return cut(IntStream.range(0, sequences.size())
                 .mapToObj(place -> new TrainingItem(ALONE, new int[] {place}, List.of(sequences.get(place)), 1, 1))
                 .toList());
     }
 
-    /** Returns the tokens of each micro-batch of single sequences, for a model with so many values. */
+    /** Returns the tokens of each micro-batch of single sequences, for a value head with {@code values} outputs. */
     public List<TokenBatch> packed(List<TrainingSequence> sequences, int values) {
         return cutEach(sequences).stream()
                 .map(items -> new MicroBatch(items, values).tokens())

@@ -15,11 +15,9 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * Makes training items of a task's preferences: two sequences each, the preferred one first.
+ * Turns a task's preference pairs into training items of two sequences: chosen, then rejected.
  *
- * @param task where problems come from
- * @param runSeed seed of the run
- * @param maxPositions longest sequence that the model takes
+ * @param maxPositions the model's context length
  */
 public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPositions) implements ItemMaker {
     @Override

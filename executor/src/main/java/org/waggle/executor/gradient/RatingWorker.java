@@ -17,11 +17,9 @@ import org.waggle.executor.objective.SquaredError;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * Makes training items of a task's completions and their ratings. Only the last token counts.
+ * Turns a task's rated completions into training items. Only the last token is trained.
  *
- * @param task where problems come from
- * @param runSeed seed of the run
- * @param maxPositions longest sequence that the model takes
+ * @param maxPositions the model's context length
  * @param attributes columns of a problem that hold the ratings
  */
 public record RatingWorker(Guarded<Task> task, Seed runSeed, int maxPositions, List<String> attributes)

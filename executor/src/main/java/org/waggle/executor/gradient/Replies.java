@@ -13,21 +13,18 @@ import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
- * Turns texts that a model should say, or should not, into sequences to train on; each ends as the model would end it.
- * Advantages are 1, old log-probabilities 0.
+ * Tokenizes dataset completions into training sequences, each terminated as the model would end it. Advantages are 1,
+ * and old log-probabilities 0.
  *
- * @param prompts how the model reads problems
+ * @param prompts the model's prompt format and tokenizer
  */
 public record Replies(Prompts prompts) {
-    /** A reply to a problem, of which every token counts. */
+    /** Returns a sequence in which every token of the completion is trained. */
     public TrainingSequence reply(Problem problem, String text) {
         return sequence(prompts.reply(problem, text));
     }
 
-    /**
-     * A reply to a problem, with what the assistant said before in the problem's conversation: all of it counts, and
-     * what was said to it between doesn't.
-     */
+    /** Returns a sequence that trains on the completion and the earlier assistant turns, and masks the other turns. */
     public TrainingSequence conversation(Problem problem, String text) {
         return truncated(problem, prompts.conversation(problem, text));
     }

@@ -6,18 +6,16 @@ import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.CorrectionRecipe;
 
 /**
- * The gap between the trainer's and the sampler's log-probabilities of sampled tokens, before a step's first update:
- * measured, and corrected as the recipe says.
- *
- * @param correction what is done about it
+ * Measures the gap between the trainer's and the sampler's log-probabilities of sampled tokens before a step's first
+ * update, and applies the recipe's importance sampling correction.
  */
 public record SamplerMismatch(CorrectionRecipe correction) implements Serializable {
     /**
-     * A sequence's advantages with the correction.
+     * Returns a sequence's advantages multiplied by the correction weights.
      *
      * @param logp the trainer's log-probabilities, [tokens]
-     * @param report gets {@code sampling/logp_difference/mean} and {@code max} of the tokens that count, and the share
-     *     of them whose ratio the correction does not take as it is
+     * @param report receives {@code sampling/logp_difference/mean} and {@code max} over the trained tokens, and the
+     *     fraction of them whose weight differs from the raw importance ratio
      */
     float[] corrected(TrainingSequence sequence, float[] logp, WeightedSums report) {
         float[] advantage = sequence.advantage().clone();
@@ -25,7 +23,7 @@ public record SamplerMismatch(CorrectionRecipe correction) implements Serializab
         int changed = 0;
         int sampled = 0;
         for (int token = 0; token < logp.length; token++) {
-            // NaN where another policy drew it.
+            // NaN if another policy sampled the token.
             if (sequence.trained()[token] && !Float.isNaN(sequence.oldLogp()[token])) {
                 sampled++;
                 double difference = (double) logp[token] - sequence.oldLogp()[token];

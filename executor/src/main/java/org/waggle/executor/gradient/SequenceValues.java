@@ -8,17 +8,17 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.Policy;
 
 /**
- * What the values of a model say of texts, without a gradient.
+ * Computes a model's value head outputs, without gradients.
  *
- * @param microBatchTokens largest number of computed tokens of a pass
+ * @param microBatchTokens maximum tokens per forward pass
  */
 public record SequenceValues(int microBatchTokens) {
-    /** All values before each token of each sequence, and behind the last, [sequences][values][tokens + 1]. */
+    /** Returns the values before each token and after the last, [sequences][values][tokens + 1]. */
     public float[][][] of(Policy judge, List<TrainingSequence> sequences) {
         return of(judge, sequences, micro -> new MicroBatch(micro, judge.shape().values()));
     }
 
-    /** The same for a decoder, followed by its final hidden states, [sequences][values + hidden][tokens + 1]. */
+    /** Returns a decoder's values followed by its final hidden states, [sequences][values + hidden][tokens + 1]. */
     public float[][][] withHiddenStates(Policy judge, List<TrainingSequence> sequences) {
         return of(judge, sequences, micro -> MicroBatch.withHiddenStates(micro, judge.shape()));
     }

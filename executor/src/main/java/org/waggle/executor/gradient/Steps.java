@@ -9,9 +9,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * The steps of a reply: what lies between separators, without those that are blank.
+ * Splits a completion into reasoning steps: the non-blank parts between separators.
  *
- * @param separator text between two steps; empty for a reply that is one
+ * @param separator text between two steps; empty to treat the whole completion as one step
  */
 public record Steps(String separator) implements Serializable {
     /** Number of steps, at least 1. */
@@ -19,7 +19,7 @@ public record Steps(String separator) implements Serializable {
         return beginnings(text).size();
     }
 
-    /** The reply up to the end of each step, [steps]; the last is the whole reply. */
+    /** Returns the completion's prefix up to the end of each step, [steps]; the last is the whole completion. */
     public List<String> beginnings(String text) {
         List<String> beginnings = new ArrayList<>();
         int end = 0;
@@ -38,10 +38,9 @@ public record Steps(String separator) implements Serializable {
     }
 
     /**
-     * How many tokens there are up to the end of each step, [steps]. The last one ends with the reply.
+     * Returns the number of tokens up to the end of each step, [steps]. The last step ends with the completion.
      *
-     * @param tokens of the reply
-     * @param end number of them up to the end of the reply
+     * @param end number of leading tokens that belong to the completion
      */
     public int[] ends(Tokenizer tokenizer, int[] tokens, int end) {
         List<String> beginnings = beginnings(tokenizer.decode(Arrays.copyOf(tokens, end)));
@@ -91,7 +90,7 @@ public record Steps(String separator) implements Serializable {
         return separator.isEmpty() ? new String[] {text} : text.split(Pattern.quote(separator), -1);
     }
 
-    /** The fewest tokens that have so many characters; a tokenizer may join the separator with what is before it. */
+    /** Returns the fewest tokens that cover this many characters; a token may span a step's end and the separator. */
     private static int tokens(Tokenizer tokenizer, int[] tokens, int end, int characters) {
         int low = 1;
         int high = end;

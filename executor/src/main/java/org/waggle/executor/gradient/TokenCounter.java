@@ -13,16 +13,16 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.spi.Batch.TokenValues;
 
-/** Counts numbers of the tokens that may count in a loss, for a {@link Quantile}. */
+/** Builds a histogram of a per-token quantity over the unmasked tokens, for a {@link Quantile}. */
 public sealed interface TokenCounter extends Serializable {
     /**
-     * Adds the tokens of a group.
+     * Adds the tokens of a group to the histogram.
      *
-     * @param halves which to count by all of their bits; empty for all by the upper half
+     * @param halves the buckets (upper 16 bits) whose values are counted exactly; empty to count all values by bucket
      */
     void count(ScoredGroup group, Set<Integer> halves, Map<Integer, Long> counts);
 
-    /** Entropies of all tokens, trained on or not. */
+    /** Counts the token entropies of all completions, whether selected for training or not. */
     record Entropies() implements TokenCounter {
         @Override
         public void count(ScoredGroup group, Set<Integer> halves, Map<Integer, Long> counts) {
@@ -33,7 +33,7 @@ public sealed interface TokenCounter extends Serializable {
     }
 
     /**
-     * Numbers of the tokens that a step trains on.
+     * Counts a per-token quantity over the completions that a step trains on.
      *
      * @param trained samples that are trained on, by group
      */
@@ -55,7 +55,7 @@ public sealed interface TokenCounter extends Serializable {
         }
     }
 
-    /** Mean and spread of a number of the tokens of a group that count; dropped completions have none. */
+    /** Returns the moments of a per-token quantity over a group's unmasked tokens, skipping dropped completions. */
     static Moments moments(ScoredGroup group, TokenValues values) {
         ScoredGroup rewarded = group.at(group.places());
         float[][] numbers = values.of(rewarded);

@@ -1,4 +1,4 @@
-/** How training items become gradients. */
+/** Builds training items and computes their gradients. */
 @NullMarked
 package org.waggle.executor.gradient;
 

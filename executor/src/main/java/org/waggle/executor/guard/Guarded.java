@@ -20,64 +20,63 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.model.ModelHost;
 
 /**
- * A component with its name, for whoever asks it: what it throws, never returns or returns amiss stops the run with one
- * message that names it, and never passes for a defect of Waggle.
+ * Wraps calls to a component. An exception, a timeout or an invalid result stops the run with one message that names
+ * the component, so it is not mistaken for a bug in Waggle.
  *
- * @param name as messages call it: {@code composer WeightedSum of phase grpo}
- * @param component the component
- * @param timeoutSeconds seconds that an answer may take
+ * @param name its name in messages, such as {@code composer WeightedSum of phase grpo}
+ * @param timeoutSeconds time limit per call
  */
 public record Guarded<C extends Component>(String name, C component, int timeoutSeconds) implements Serializable {
-    /** A question; checks of the answer belong into it, so that nothing that it holds can surprise. */
+    /** A call to a component. Validate the result inside it, so that errors from a malformed result are guarded too. */
     @FunctionalInterface
     public interface Question<C, R> {
-        /** Asks, and checks the answer. */
+        /** Calls the component and validates the result. */
         R of(C component);
     }
 
     /**
-     * A component of a phase.
+     * Guards a component of a phase.
      *
-     * @param axis what it is: {@code composer}
+     * @param axis its extension point, such as {@code composer}
      */
     public static <C extends Component> Guarded<C> of(String axis, C component, String phase, int timeoutSeconds) {
         String type = component.getClass().getSimpleName();
         return new Guarded<>("%s %s of phase %s".formatted(axis, type, phase), component, timeoutSeconds);
     }
 
-    /** The task of a recipe. */
+    /** Guards the task of a recipe. */
     public static Guarded<Task> of(Task task, int timeoutSeconds) {
         return new Guarded<>("task " + task.getClass().getSimpleName(), task, timeoutSeconds);
     }
 
-    /** The same name and limit for what a component became. */
+    /** Guards an updated component with the same name and timeout. */
     public Guarded<C> with(C other) {
         return new Guarded<>(name, other, timeoutSeconds);
     }
 
-    /** A question about one of many things; checks of the answer belong into it. */
+    /** A call to a component for one of several inputs. Validate the result inside it. */
     @FunctionalInterface
     public interface QuestionAbout<C, A, R> {
-        /** Asks, and checks the answer. */
+        /** Calls the component and validates the result. */
         R of(C component, A thing);
     }
 
     /**
-     * The answer to a question, which is asked on a thread of its own.
+     * Calls the component on a separate thread and returns the result.
      *
-     * @param about what it is about, for messages: {@code group s000012-n0-g00003}
-     * @throws RunException if the component throws, returns nothing, or takes too long
+     * @param about describes the input in messages, such as {@code group s000012-n0-g00003}
+     * @throws RunException if the component throws, returns null, or times out
      */
     public <R> R ask(String about, Question<? super C, R> question) {
         return askEach(List.of(about), it -> it, (it, thing) -> question.of(it)).get(0);
     }
 
     /**
-     * The answers to a question about many things, asked one after another on a thread of its own. The time limit is
-     * that of a single answer: how many are wanted is not the component's doing.
+     * Calls the component for each input in turn, on a separate thread. The timeout applies per call, because the
+     * component does not control the number of inputs.
      *
-     * @param about what each is about, for messages
-     * @throws RunException if the component throws, returns nothing, or takes too long for one of them
+     * @param about describes an input in messages
+     * @throws RunException if the component throws, returns null, or times out for any input
      */
     public <A, R> List<R> askEach(List<A> things, Function<A, String> about, QuestionAbout<? super C, A, R> question) {
         Turn turn = new Turn();
@@ -106,7 +105,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         }
     }
 
-    /** Waits for all answers as long as none of them takes too long. */
+    /** Waits for all results, unless a single call times out. */
     private <R> R waited(Future<R> answers, Turn turn)
             throws ExecutionException, InterruptedException, TimeoutException {
         while (true) {
@@ -122,8 +121,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /**
-     * As {@link #ask}, on this thread and without limit: within a question about many things, so that a failure names
-     * one of them, or for work whose length nobody can tell.
+     * Like {@link #ask}, but on this thread and without a timeout. Use it inside a call that covers many inputs, so
+     * that a failure names one of them, or for work of unpredictable duration.
      */
     public <R> R askPatiently(String about, Question<? super C, R> question) {
         try {
@@ -133,7 +132,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         }
     }
 
-    /** Refuses part of an answer unless a condition holds: {@code Invalid NAME: VALUE (RULE; ABOUT)}. */
+    /** Rejects a result unless a condition holds, with the message {@code Invalid NAME: VALUE (RULE; ABOUT)}. */
     public void check(boolean condition, Object value, String rule, String about) {
         if (!condition) {
             throw RunException.input("Invalid %s: %s (%s; %s)", name, value, rule, about);
@@ -147,7 +146,9 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         return answer;
     }
 
-    /** What has a message for a person already, or is the machine's fault, goes on as it is. */
+    /**
+     * Attributes a failure to the component. User-facing exceptions and out-of-memory errors pass through unchanged.
+     */
     private RuntimeException blamed(String about, Throwable thrown) {
         if (thrown instanceof RunException known) {
             return known;
@@ -161,29 +162,29 @@ public record Guarded<C extends Component>(String name, C component, int timeout
                 new ComponentFailure(thrown));
     }
 
-    /** Which of many calls goes on and since when: told by the thread that makes them to the one that waits. */
+    /** The index and start time of the current call, written by the calling thread and read by the waiting one. */
     private static final class Turn {
         private volatile Call call = new Call(0, System.nanoTime());
 
         private record Call(int index, long began) {}
 
-        /** The next call begins. */
+        /** Records the start of a call. */
         void begins(int index) {
             call = new Call(index, System.nanoTime());
         }
 
-        /** Which call goes on, from 0. */
+        /** Returns the zero-based index of the current call. */
         int index() {
             return call.index;
         }
 
-        /** How long it has taken so far. */
+        /** Returns the current call's elapsed time. */
         Duration taken() {
             return Duration.ofNanos(System.nanoTime() - call.began);
         }
     }
 
-    /** Threads beside those of the tasks, so that one that never returns holds nobody up. */
+    /** Daemon threads for component calls, so that a hung call does not block a task's thread. */
     private static final class Bystander {
         private static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> {
             Thread thread = new Thread(work, "waggle-component");
@@ -205,7 +206,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         }
     }
 
-    /** What a component threw, in a form that travels: a class or field of its own might not reach the driver. */
+    /** A serializable copy of a component's exception, whose own class or fields might not reach the driver. */
     private static final class ComponentFailure extends RuntimeException {
         ComponentFailure(Throwable thrown) {
             super(thrown.toString(), thrown.getCause() == null ? null : new ComponentFailure(thrown.getCause()));

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How long the guard still waits for an answer: for components that would wait themselves, for a service say. */
+/** The time left before a guarded call times out, for components that block, for example on a service. */
 public final class TimeLeft {
     private static final ThreadLocal<@Nullable Long> END = new ThreadLocal<>();
 
     private TimeLeft() {}
 
-    /** The next question begins on this thread. */
+    /** Sets the deadline of the next call on this thread. */
     static void begins(Duration limit) {
         END.set(System.nanoTime() + limit.toNanos());
     }

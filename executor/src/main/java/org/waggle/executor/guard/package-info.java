@@ -1,4 +1,4 @@
-/** Asks the components of a recipe, and tells what they do wrong by their name. */
+/** Calls a recipe's components with timeouts, and attributes failures to them by name. */
 @NullMarked
 package org.waggle.executor.guard;
 

@@ -31,7 +31,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 public record Generator(OpenPolicy policy) implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Sequences that it decodes at once. */
+    /** Number of sequences decoded at once. */
     public static final int SLOTS = 32;
 
     /**
@@ -46,17 +46,17 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         return new Generator(model.open(gpu, Runtime.getRuntime().availableProcessors()));
     }
 
-    /** The same model, whose chats are of today. */
+    /** Returns a generator for the same model whose chat template uses the current date. */
     public Generator today() {
         return new Generator(policy.today());
     }
 
-    /** Whether it comes with a chat template. */
+    /** Returns whether the model has a chat template. */
     public boolean isMadeForChats() {
         return ChatTemplate.of(policy.spec().files()).isPresent();
     }
 
-    /** How the model generates by default: older folders say it in the file that says how it is built. */
+    /** Returns the model's generation config, falling back to {@code config.json}, where older models keep it. */
     public JsonNode generation() {
         Map<String, String> files = policy.spec().files();
         try {
@@ -68,7 +68,7 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         }
     }
 
-    /** Tokens that fit behind the longest of some prompts. */
+    /** Returns the context length minus the length of the longest prompt. */
     public int room(List<Problem> problems) {
         return policy.spec().shape().maxPositions()
                 - problems.stream()
@@ -88,7 +88,7 @@ public record Generator(OpenPolicy policy) implements AutoCloseable {
         return runner.run(policy, requests(problems, samples, settings, seed), settings);
     }
 
-    /** One completion of one problem, its text handed over as it grows; the same as {@link #complete} gives. */
+    /** Generates one completion and streams its text to the sink; the result equals that of {@link #complete}. */
     public void stream(Problem problem, SamplingSettings settings, Seed seed, Consumer<String> sink) {
         List<StreamedDecoding> streamed = new ArrayList<>();
         List<List<Completion>> completions = sampled(List.of(problem), 1, settings, seed, session -> {

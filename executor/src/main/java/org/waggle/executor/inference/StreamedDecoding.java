@@ -7,7 +7,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Draw;
 
-/** A session that decodes one sequence, and hands over its text as it grows; never half of a character. */
+/** A session that decodes one sequence and streams its text, holding back incomplete UTF-8 sequences. */
 final class StreamedDecoding implements DecodingSession {
     private static final char INCOMPLETE = '\uFFFD';
 
@@ -18,9 +18,9 @@ final class StreamedDecoding implements DecodingSession {
     private int written;
 
     /**
-     * A session around another.
+     * Wraps a session.
      *
-     * @param held characters at the end that wait, as they may turn out to begin what ends the text
+     * @param held number of trailing characters to hold back, because they may be the start of a stop string
      */
     StreamedDecoding(DecodingSession session, Consumer<String> sink, int held) {
         this.session = session;
@@ -28,7 +28,7 @@ final class StreamedDecoding implements DecodingSession {
         this.held = held;
     }
 
-    /** Hands over what is left of a finished text. */
+    /** Emits the part of the text that has not been streamed yet. */
     void finish(String text) {
         if (text.length() > written) {
             sink.accept(text.substring(written));

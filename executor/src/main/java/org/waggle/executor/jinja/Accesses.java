@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Expressions that reach into a value, or call it. */
+/** Postfix expressions: attribute access, indexing, slicing, calls, filters and tests. */
 final class Accesses {
     private Accesses() {}
 
@@ -43,7 +43,7 @@ final class Accesses {
             throw TemplateFailure.of("%s is not callable", PythonText.type(value));
         }
 
-        /** The same call with one more argument. */
+        /** Returns this call with an extra keyword argument. */
         Call with(String name, Expression value) {
             Map<String, Expression> named = new LinkedHashMap<>(passed.named());
             named.put(name, value);
@@ -65,7 +65,7 @@ final class Accesses {
         }
     }
 
-    /** {@code *items} in a call: each item an argument of its own. */
+    /** Argument unpacking: {@code *items} in a call. */
     record Spread(Expression items) implements Expression {
         @Override
         public Object evaluate(Scope scope) {
@@ -73,7 +73,7 @@ final class Accesses {
         }
     }
 
-    /** Arguments as a call writes them. */
+    /** The unevaluated arguments of a call. */
     record Passed(List<Expression> positional, Map<String, Expression> named) {
         static final Passed NOTHING = new Passed(List.of(), Map.of());
 

@@ -4,18 +4,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a function is called with.
+ * The evaluated positional and keyword arguments of a call.
  *
- * @param positional values by place
- * @param named values by name
- * @param work what the rendering has done so far
+ * @param work the resource budget of the current rendering
  */
 record Arguments(List<Object> positional, Map<String, Object> named, Work work) {
     boolean has(int place, String name) {
         return place < positional.size() || named.containsKey(name);
     }
 
-    /** A value by place or name. */
+    /** Returns a required argument by position or name. */
     Object value(int place, String name) {
         if (!has(place, name)) {
             throw TemplateFailure.of("missing argument %s", name);
@@ -50,7 +48,7 @@ record Arguments(List<Object> positional, Map<String, Object> named, Work work) 
         return Truth.of(value(place, name, false));
     }
 
-    /** The same without the first values. */
+    /** Returns these arguments without the first {@code place} positional ones. */
     Arguments from(int place) {
         List<Object> rest = positional.subList(Math.min(place, positional.size()), positional.size());
         return new Arguments(rest, named, work);

@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Python's operators on numbers, texts and lists. */
+/** Python's operators on numbers, strings and lists. */
 final class Arithmetic {
     private Arithmetic() {}
 

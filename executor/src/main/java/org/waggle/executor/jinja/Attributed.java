@@ -2,6 +2,6 @@ package org.waggle.executor.jinja;
 
 /** A value with attributes of its own, such as a loop. */
 interface Attributed {
-    /** The attribute of a name, or {@link Undefined}. */
+    /** Returns the named attribute, or {@link Undefined}. */
     Object attribute(String name);
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What {@code value.name} and {@code value[key]} mean. Values have Python's methods, and nothing else. */
+/** Resolves {@code value.name} and {@code value[key]}. Only emulated Python methods are exposed, never Java's. */
 final class Attributes {
     private Attributes() {}
 

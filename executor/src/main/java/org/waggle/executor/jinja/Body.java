@@ -3,11 +3,7 @@ package org.waggle.executor.jinja;
 import java.util.List;
 import org.waggle.executor.jinja.Statement.Flow;
 
-/**
- * Statements one after the other.
- *
- * @param statements the statements
- */
+/** A sequence of statements. */
 record Body(List<Statement> statements) {
     Flow render(Scope scope, Output out) {
         scope.work().enter();

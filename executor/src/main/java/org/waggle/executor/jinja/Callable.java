@@ -1,6 +1,6 @@
 package org.waggle.executor.jinja;
 
-/** A value that can be called: a function, a method with its object, a macro. */
+/** A value that can be called: a function, a bound method or a macro. */
 @FunctionalInterface
 interface Callable {
     Object call(Arguments arguments);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Methods of Python's dicts and lists that change nothing. */
+/** The non-mutating methods of Python's dicts and lists. */
 final class CollectionMethods {
     private CollectionMethods() {}
 

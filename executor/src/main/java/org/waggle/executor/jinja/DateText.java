@@ -5,7 +5,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 
-/** Dates as C's {@code strftime} writes them. */
+/** Formats dates like C's {@code strftime}. */
 final class DateText {
     private static final Map<Character, String> PATTERNS = Map.ofEntries(
             Map.entry('Y', "uuuu"),

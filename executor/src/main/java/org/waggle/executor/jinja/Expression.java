@@ -3,6 +3,9 @@ package org.waggle.executor.jinja;
 /** A part of a template that has a value. */
 @FunctionalInterface
 interface Expression {
-    /** Its value, computed anew; callers go through {@link Scope#value}, which bounds the work. */
+    /**
+     * Evaluates the expression without caching. Call it through {@link Scope#value}, which enforces the resource
+     * limits.
+     */
     Object evaluate(Scope scope);
 }

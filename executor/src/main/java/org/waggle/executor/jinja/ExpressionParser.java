@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.waggle.executor.jinja.Accesses.Passed;
 import org.waggle.executor.jinja.Token.Kind;
 
-/** Expressions by Jinja's grammar, loosest operator first. */
+/** A recursive-descent parser for Jinja expressions, from the lowest operator precedence to the highest. */
 final class ExpressionParser {
     private static final Set<String> COMPARISONS = Set.of("==", "!=", "<", "<=", ">", ">=");
     private static final Expression NONE = new Literals.Constant(None.NONE);
@@ -23,7 +23,7 @@ final class ExpressionParser {
         this.primary = new PrimaryParser(tokens, this);
     }
 
-    /** An expression, with {@code a if b else c}. */
+    /** Parses an expression, including {@code a if b else c}. */
     Expression expression() {
         tokens.enter();
         Expression value = or();
@@ -36,7 +36,7 @@ final class ExpressionParser {
         return value;
     }
 
-    /** An expression without {@code if}, or several with commas between them, which make a tuple. */
+    /** Parses one item with the given parser, or a comma-separated tuple of them. */
     Expression tuple(Supplier<Expression> item) {
         Expression first = item.get();
         if (!tokens.isOperator(",")) {
@@ -139,7 +139,7 @@ final class ExpressionParser {
         return reached(primary.primary());
     }
 
-    /** What follows a value: {@code .name}, {@code [key]}, {@code (arguments)}. */
+    /** Parses the postfix operators after a value: {@code .name}, {@code [key]}, {@code (arguments)}. */
     Expression reached(Expression start) {
         Expression value = start;
         while (true) {
@@ -178,7 +178,7 @@ final class ExpressionParser {
         return tokens.isOperator(":") || tokens.isOperator("]") ? NONE : expression();
     }
 
-    /** Filters and tests behind a value. */
+    /** Parses the filters and tests after a value. */
     Expression filtered(Expression start) {
         Expression value = start;
         while (true) {
@@ -192,7 +192,7 @@ final class ExpressionParser {
         }
     }
 
-    /** A filter whose bar is read already. */
+    /** Parses a filter whose {@code |} has already been consumed. */
     Expression filter(Expression operand) {
         return new Accesses.Filtered(operand, filterName(), tokens.isOperator("(") ? passed() : Passed.NOTHING);
     }
@@ -230,7 +230,7 @@ final class ExpressionParser {
         return isValue ? new Passed(List.of(reached(primary.primary())), Map.of()) : Passed.NOTHING;
     }
 
-    /** Arguments in parentheses. */
+    /** Parses a parenthesized argument list. */
     Passed passed() {
         List<Expression> positional = new ArrayList<>();
         Map<String, Expression> named = new LinkedHashMap<>();

@@ -34,7 +34,7 @@ final class Filters {
 
     private Filters() {}
 
-    /** What a filter makes of a value. */
+    /** The implementation of a filter. */
     @FunctionalInterface
     interface Filter {
         Object apply(Object value, Arguments arguments);

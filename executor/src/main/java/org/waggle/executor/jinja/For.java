@@ -3,13 +3,13 @@ package org.waggle.executor.jinja;
 import java.util.List;
 
 /**
- * A loop.
+ * A {@code for} loop.
  *
- * @param targets names for an item, or for the items of an item
- * @param items what it goes over
- * @param condition which items count
- * @param body what is written for each
- * @param otherwise what is written if there is none
+ * @param targets the loop variables; several unpack each item
+ * @param items the iterable
+ * @param condition filters the items
+ * @param body rendered for each item
+ * @param otherwise the {@code else} block, rendered if no item passes the filter
  */
 record For(List<String> targets, Expression items, Expression condition, Body body, Body otherwise)
         implements Statement {
@@ -38,10 +38,9 @@ record For(List<String> targets, Expression items, Expression condition, Body bo
     }
 
     /**
-     * Where a loop stands.
+     * Jinja's {@code loop} variable.
      *
-     * @param items what it goes over
-     * @param index place of the item, from 0
+     * @param index zero-based index of the current item
      */
     private record Loop(List<Object> items, int index) implements Attributed {
         @Override

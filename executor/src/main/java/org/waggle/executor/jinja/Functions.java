@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Functions that every template can call. */
 final class Functions {
-    /** As many items as Jinja's sandbox allows. */
+    /** The maximum length of a range, as in Jinja's sandbox. */
     private static final int LONGEST_RANGE = 100_000;
 
     private Functions() {}
@@ -32,7 +32,7 @@ final class Functions {
         return new HashMap<>(functions);
     }
 
-    /** Named arguments, after those of a map. */
+    /** Implements {@code dict}: the entries of an optional positional map, updated with the keyword arguments. */
     private static Map<Object, Object> named(Arguments arguments) {
         Map<Object, Object> all = new LinkedHashMap<>();
         if (arguments.has(0, "") && arguments.value(0, "") instanceof Map<?, ?> map) {

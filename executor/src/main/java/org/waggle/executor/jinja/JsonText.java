@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Values as Python's {@code json.dumps} writes them.
+ * Serializes values like Python's {@code json.dumps}.
  *
- * @param ascii true escapes what isn't ASCII
- * @param indent what each level is indented by; empty for one line
+ * @param ascii whether to escape non-ASCII characters
+ * @param indent a newline followed by one level of indentation; empty for single-line output
  * @param separators between items, and between key and value
- * @param sorted true writes keys in their order
+ * @param sorted whether to sort keys
  */
 record JsonText(boolean ascii, String indent, List<String> separators, boolean sorted) {
-    /** The filter {@code tojson} as transformers has it. */
+    /** Implements transformers' {@code tojson} filter. */
     static String of(Object value, Arguments arguments) {
         Object indent = arguments.value(1, "indent", None.NONE);
         boolean isIndented = indent != None.NONE;

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON as values of the template language. */
+/** Converts JSON to template values. */
 final class JsonValues {
     private JsonValues() {}
 

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.waggle.executor.jinja.Token.Kind;
 
 /**
- * Cuts a template into tokens, with the whitespace rules that Hugging Face transformers sets: {@code trim_blocks} and
- * {@code lstrip_blocks}, and without the template's last newline.
+ * Tokenizes a template with the whitespace rules of Hugging Face transformers: {@code trim_blocks} and
+ * {@code lstrip_blocks} are on, and the template's trailing newline is dropped.
  */
 final class Lexer {
     private static final Pattern RAW = Pattern.compile("\\{%[-+]?\\s*raw\\s*(-%}\\s*|%})");
@@ -57,7 +57,7 @@ final class Lexer {
         return source.length();
     }
 
-    /** Text up to a tag, less what the tag strips. */
+    /** Emits the text before a tag, without the whitespace that the tag strips. */
     private void text(int end) {
         String text = source.substring(position, end);
         boolean atLineStart = position == 0 || source.charAt(position - 1) == '\n';

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Expressions that stand for what is written there. */
+/** Literal expressions and variable references. */
 final class Literals {
     private Literals() {}
 
@@ -39,7 +39,7 @@ final class Literals {
         }
     }
 
-    /** A map; {@code keys} and {@code values} go side by side. */
+    /** A dict literal; {@code keys} and {@code values} are parallel lists. */
     record MapOf(List<Expression> keys, List<Expression> values) implements Expression {
         @Override
         public Object evaluate(Scope scope) {

@@ -1,15 +1,12 @@
 package org.waggle.executor.jinja;
 
 /**
- * A piece of a template with a name and parameters.
+ * A Jinja macro: a named template fragment with parameters.
  *
- * @param name its name
- * @param parameters its parameters
- * @param body what it writes
- * @param home where it was defined
+ * @param home the scope in which it was defined
  */
 record Macro(String name, Parameters parameters, Body body, Scope home) implements Callable {
-    /** What a call block gives the macro that it calls. */
+    /** The keyword argument through which a {@code call} block passes its body to the macro. */
     static final String CALLER = "caller";
 
     @Override

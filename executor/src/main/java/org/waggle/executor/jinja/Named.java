@@ -3,21 +3,21 @@ package org.waggle.executor.jinja;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What templates call by a name. */
+/** A registry of filters or tests by name. */
 final class Named<T> {
     private final String kind;
     private final Map<String, T> all = new HashMap<>();
 
     /**
-     * Nothing yet.
+     * Creates an empty registry.
      *
-     * @param kind what they are, for messages: {@code filter}
+     * @param kind the type of its entries for error messages, such as {@code filter}
      */
     Named(String kind) {
         this.kind = kind;
     }
 
-    /** Adds one under a name, or under several with spaces between. */
+    /** Registers an entry under one or more space-separated names. */
     Named<T> add(String names, T one) {
         for (String name : names.split(" ", -1)) {
             all.put(name, one);

@@ -20,7 +20,7 @@ final class Operations {
         }
     }
 
-    /** {@code a ~ b}: both as text. */
+    /** String concatenation: {@code a ~ b}. */
     record Concatenation(List<Expression> parts) implements Expression {
         @Override
         public Object evaluate(Scope scope) {
@@ -30,7 +30,7 @@ final class Operations {
         }
     }
 
-    /** The left value if it decides, else the right one. */
+    /** Short-circuit {@code and} or {@code or}, which returns one of its operands as in Python. */
     record Logical(boolean and, Expression left, Expression right) implements Expression {
         @Override
         public Object evaluate(Scope scope) {

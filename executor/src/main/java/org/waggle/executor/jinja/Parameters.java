@@ -5,8 +5,7 @@ import java.util.List;
 /**
  * Parameters of a macro.
  *
- * @param names their names
- * @param defaults what stands for one that a call leaves out
+ * @param defaults the default value of each, parallel to {@code names}
  */
 record Parameters(List<String> names, List<Expression> defaults) {
     /** Sets each parameter in the scope of a macro's body. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.waggle.executor.jinja.Token.Kind;
 
-/** Values that stand alone: names, numbers, texts, and what is in brackets. */
+/** Parses primary expressions: names, numbers, strings and bracketed expressions. */
 final class PrimaryParser {
     private final TokenStream tokens;
     private final ExpressionParser expressions;
@@ -36,7 +36,7 @@ final class PrimaryParser {
         };
     }
 
-    /** Texts side by side are one. */
+    /** Concatenates adjacent string literals. */
     private String text(String first) {
         StringBuilder all = new StringBuilder(first);
         while (tokens.is(Kind.STRING)) {

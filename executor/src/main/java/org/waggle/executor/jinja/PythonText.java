@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Values as Python writes them. */
+/** Converts values to strings as Python does. */
 final class PythonText {
     private static final int FLOAT_DIGITS = 17;
     private static final int PLAIN_EXPONENT = 16;
@@ -70,7 +70,7 @@ final class PythonText {
         return value == None.NONE ? "None" : value instanceof Undefined ? "undefined" : "function";
     }
 
-    /** The shortest digits that read back as the number, as {@code repr(float)} has them. */
+    /** Returns the shortest decimal string that round-trips, like {@code repr(float)}. */
     static String number(double value) {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             return Double.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";

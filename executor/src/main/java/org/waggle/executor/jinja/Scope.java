@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Names and their values where a statement stands; an inner scope sees the outer ones and can't change them. */
+/** The variables visible to a statement. An inner scope can read outer variables but not reassign them. */
 final class Scope {
     private final Work work;
     private final @Nullable Scope outer;
@@ -34,7 +34,7 @@ final class Scope {
         names.put(name, value);
     }
 
-    /** Sets names to a value: one to the whole, several to its items. */
+    /** Assigns a value to one target, or unpacks it into several. */
     void set(List<String> targets, Object value) {
         if (targets.size() == 1) {
             set(targets.get(0), value);
@@ -67,7 +67,7 @@ final class Scope {
         return value;
     }
 
-    /** What a body writes. */
+    /** Renders a body to a string. */
     String captured(Body body) {
         Output out = new Output(work);
         body.render(this, out);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Jinja's filters of lists, maps and texts as sequences. */
+/** Jinja's sequence filters, for lists, dicts and strings. */
 final class SequenceFilters {
     private SequenceFilters() {}
 
@@ -61,13 +61,15 @@ final class SequenceFilters {
         return Sequences.items(value).stream().map(function).collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** The attribute that a filter goes by; the item itself if none is given. */
+    /** Returns the key function for a filter's {@code attribute} argument; the identity if there is none. */
     private static UnaryOperator<Object> key(Arguments arguments, int place) {
         Object attribute = arguments.value(place, "attribute", None.NONE);
         return attribute == None.NONE ? UnaryOperator.identity() : item -> reached(item, attribute, None.NONE);
     }
 
-    /** What a path such as {@code function.name} leads to; at each part the other value stands for a missing one. */
+    /**
+     * Resolves a dotted path such as {@code function.name}; {@code otherwise}, unless None, replaces any missing part.
+     */
     private static Object reached(Object item, Object path, Object otherwise) {
         Object value = item;
         for (String name : PythonText.str(path).split("\\.")) {
@@ -87,7 +89,7 @@ final class SequenceFilters {
         return mapped(value, item -> reached(item, attribute, otherwise));
     }
 
-    /** Items whose key passes a test, or is true where there is no test. */
+    /** Selects or rejects the items whose key passes the named test, or is truthy if no test is named. */
     private static List<Object> chosen(Object value, Arguments arguments, UnaryOperator<Object> key, boolean wanted) {
         boolean isTested = !arguments.positional().isEmpty();
         Tests.Test test = isTested ? Tests.ALL.of(arguments.text(0, "test")) : (item, none) -> Truth.of(item);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Items of texts, lists and maps. A text is a sequence of code points. */
+/** Iteration, indexing and slicing of strings, lists and dicts. A string is a sequence of code points. */
 final class Sequences {
     private Sequences() {}
 
-    /** What a loop over a value sees. */
+    /** Returns the items that iterating over a value yields. */
     static List<Object> items(Object value) {
         if (value instanceof List<?> list) {
             return new ArrayList<>(list);
@@ -42,7 +42,7 @@ final class Sequences {
         throw TemplateFailure.of("%s has no length", PythonText.type(value));
     }
 
-    /** The item at a place, which counts from the end where it is negative; {@link Undefined} if there is none. */
+    /** Returns the item at an index, counted from the end if negative; {@link Undefined} if out of range. */
     static Object at(Object value, long place) {
         List<?> items = value instanceof List<?> list ? list : items(value);
         long index = place < 0 ? place + items.size() : place;

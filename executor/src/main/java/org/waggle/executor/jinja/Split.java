@@ -15,7 +15,7 @@ final class Split {
                 : atSeparator(text, separator(arguments), most);
     }
 
-    /** Like forwards, of the text read backwards. */
+    /** Implements {@code rsplit} by splitting the reversed string. */
     static List<Object> backwards(String text, Arguments arguments) {
         long most = most(arguments);
         List<Object> parts = arguments.value(0, "sep", None.NONE) == None.NONE
@@ -68,7 +68,7 @@ final class Split {
         return parts;
     }
 
-    /** Where a run of whitespace, or of anything else, ends. */
+    /** Returns the end of a run of whitespace, or of non-whitespace if {@code space} is false. */
     private static int run(String text, int from, boolean space) {
         int end = from;
         while (end < text.length() && PythonText.isSpace(text.charAt(end)) == space) {

@@ -1,9 +1,9 @@
 package org.waggle.executor.jinja;
 
-/** A part of a template that writes text or sets names. */
+/** A part of a template that writes text or assigns variables. */
 @FunctionalInterface
 interface Statement {
-    /** What comes after it in a loop. */
+    /** Control flow after a statement; {@code ON} proceeds to the next one. */
     enum Flow {
         ON,
         BREAK,

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.waggle.executor.jinja.Statement.Flow;
 import org.waggle.executor.jinja.Token.Kind;
 
-/** Statements by Jinja's grammar, with transformers' {@code generation} and the loop controls. */
+/** Parses Jinja statements, including transformers' {@code generation} block and the loop controls. */
 final class StatementParser {
     private final TokenStream tokens;
     private final ExpressionParser expressions;
@@ -24,7 +24,7 @@ final class StatementParser {
         return body;
     }
 
-    /** Statements up to a tag with one of the names, which is left to be read, or to the end. */
+    /** Parses statements up to the end of the template or one of the given tags, which is not consumed. */
     private Body body(Set<String> ends) {
         tokens.enter();
         List<Statement> statements = new ArrayList<>();
@@ -75,7 +75,7 @@ final class StatementParser {
         tokens.expect(Kind.BLOCK_END, "%}");
     }
 
-    /** The body of a tag up to its end tag, with what ends the opening tag before it. */
+    /** Parses the opening tag's closing delimiter, the body and the end tag. */
     private Body rest(String endTag) {
         end();
         Body body = body(Set.of(endTag));
@@ -134,7 +134,7 @@ final class StatementParser {
         return new For(targets, items, condition, body, otherwise);
     }
 
-    /** {@code a}, {@code a, b} or {@code (a, b)}. */
+    /** Parses assignment targets: {@code a}, {@code a, b} or {@code (a, b)}. */
     private List<String> targets() {
         boolean parenthesised = tokens.skipOperator("(");
         List<String> targets = new ArrayList<>();
@@ -161,7 +161,7 @@ final class StatementParser {
         return new Statements.Set(targets, written(expressions::filtered, "endset"));
     }
 
-    /** What a body writes, through the filters that stand in its opening tag. */
+    /** Parses a block into an expression that renders its body and applies the filters of its opening tag. */
     private Expression written(UnaryOperator<Expression> filters, String endTag) {
         List<Body> body = new ArrayList<>();
         Expression filtered = filters.apply(scope -> scope.inner().captured(body.get(0)));

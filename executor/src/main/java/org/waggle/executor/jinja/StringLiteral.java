@@ -1,10 +1,10 @@
 package org.waggle.executor.jinja;
 
 /**
- * A string as it stands in a template, with Python's escapes.
+ * A parsed string literal with Python's escape sequences.
  *
- * @param value the characters that it stands for
- * @param end where the template goes on
+ * @param value the unescaped content
+ * @param end source index after the closing quote
  */
 record StringLiteral(String value, int end) {
     private static final String SIMPLE = "\\'\"abfnrtv";
@@ -27,7 +27,7 @@ record StringLiteral(String value, int end) {
         return new StringLiteral(value.toString(), at + 1);
     }
 
-    /** Appends what the escape at a place after its backslash means, and returns where the string goes on. */
+    /** Appends the decoded escape sequence whose backslash precedes {@code at}, and returns the index after it. */
     private static int escape(String source, int at, StringBuilder value, int line) {
         char kind = source.charAt(at);
         int simple = SIMPLE.indexOf(kind);

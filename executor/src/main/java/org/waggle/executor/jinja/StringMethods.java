@@ -54,7 +54,7 @@ final class StringMethods {
 
     private StringMethods() {}
 
-    /** A method with its text still to come. */
+    /** An unbound string method. */
     private interface Method {
         Object call(String text, Arguments arguments);
     }

@@ -9,12 +9,11 @@ import java.util.concurrent.Executor;
 import org.waggle.common.failure.RunException;
 
 /**
- * A template, ready to render: Jinja as Hugging Face transformers sets it up for chats. Templates come from strangers,
- * so their size, steps, depth and output are bounded; one that does more than it may is refused like one that is wrong.
- * Safe for use by any number of threads.
+ * A parsed Jinja template, configured as Hugging Face transformers does for chat templates. Templates are untrusted, so
+ * their size, steps, depth and output are limited; one that exceeds a limit is rejected as invalid. Thread-safe.
  */
 public final class Template {
-    /** A variable, which no template can name, with a text to write before and after each {@code generation} block. */
+    /** The variable whose text is written around each {@code generation} block. Templates cannot refer to this name. */
     public static final String GENERATION_MARK = "generation mark";
 
     private static final int LONGEST = 1_000_000;
@@ -29,9 +28,9 @@ public final class Template {
     }
 
     /**
-     * Reads a template.
+     * Parses a template.
      *
-     * @throws RunException if it isn't one, or uses what chat templates don't have, with the line
+     * @throws RunException if it is too long, or has invalid or unsupported syntax, whose line is reported
      */
     public static Template of(String source) {
         if (source.length() > LONGEST) {
@@ -55,11 +54,11 @@ public final class Template {
     }
 
     /**
-     * The text that the template makes of variables.
+     * Renders the template.
      *
      * @param variables JSON object: variables by name
-     * @param clock what {@code strftime_now} goes by
-     * @throws RunException if the template refuses them, fails or does too much, with the line
+     * @param clock the time source of {@code strftime_now}
+     * @throws RunException with the line number, if the template raises an exception, fails or exceeds a limit
      */
     public String render(JsonNode variables, Clock clock) {
         Map<String, Object> names = Functions.all(clock);

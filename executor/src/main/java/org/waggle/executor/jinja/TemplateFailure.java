@@ -1,6 +1,6 @@
 package org.waggle.executor.jinja;
 
-/** What is wrong with a template, or with what it was given; {@link Template} tells it with the line. */
+/** An error in a template or its input, which {@link Template} reports with the line number. */
 final class TemplateFailure extends RuntimeException {
     private final String what;
 

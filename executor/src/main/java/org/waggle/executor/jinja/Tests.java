@@ -42,7 +42,7 @@ final class Tests {
 
     private Tests() {}
 
-    /** Whether something holds of a value. */
+    /** The predicate that implements a test. */
     @FunctionalInterface
     interface Test {
         boolean holds(Object value, Arguments arguments);

@@ -1,10 +1,9 @@
 package org.waggle.executor.jinja;
 
 /**
- * A piece of a template.
+ * A lexical token of a template.
  *
- * @param kind what it is
- * @param text its characters; for a string those that it stands for
+ * @param text its characters; for a string literal, the unescaped content
  * @param line line of the template, from 1
  */
 record Token(Kind kind, String text, int line) {
@@ -26,7 +25,7 @@ record Token(Kind kind, String text, int line) {
         return kind == wanted && text.equals(content);
     }
 
-    /** As a message shows it. */
+    /** Describes the token for error messages. */
     String shown() {
         return switch (kind) {
             case END -> "the end of the template";

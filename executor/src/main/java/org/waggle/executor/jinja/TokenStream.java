@@ -3,7 +3,7 @@ package org.waggle.executor.jinja;
 import java.util.List;
 import org.waggle.executor.jinja.Token.Kind;
 
-/** Tokens, taken one after the other. */
+/** The parsers' cursor over a template's tokens. */
 final class TokenStream {
     private static final int DEEPEST = 200;
 
@@ -68,7 +68,7 @@ final class TokenStream {
         return next();
     }
 
-    /** Called where the grammar nests; {@link #leave} follows. */
+    /** Enters a nested construct and enforces the depth limit; pair it with {@link #leave}. */
     void enter() {
         if (++depth > DEEPEST) {
             throw failure("it nests more than " + DEEPEST + " deep");

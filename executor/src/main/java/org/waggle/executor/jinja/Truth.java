@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** What is true, equal, smaller or contained, as Python has it. */
+/** Python's truthiness, equality, ordering and membership. */
 final class Truth {
     private Truth() {}
 
@@ -52,7 +52,7 @@ final class Truth {
         return left.size() == right.size() && left.stream().allMatch(item -> equal(item, other.next()));
     }
 
-    /** Negative, zero or positive; only numbers, texts and lists have an order. */
+    /** Compares two values like a comparator; only numbers, strings and lists are ordered. */
     static int compare(Object left, Object right) {
         if (isNumber(left) && isNumber(right)) {
             return compareNumbers(left, right);
@@ -71,7 +71,7 @@ final class Truth {
         throw TemplateFailure.of("%s and %s cannot be compared", PythonText.type(left), PythonText.type(right));
     }
 
-    /** By code points, where Java would go by UTF-16. */
+    /** Compares by code points as Python does, not by UTF-16 units. */
     private static int compareTexts(String left, String right) {
         return Arrays.compare(left.codePoints().toArray(), right.codePoints().toArray());
     }

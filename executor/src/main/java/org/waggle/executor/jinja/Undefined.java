@@ -1,9 +1,9 @@
 package org.waggle.executor.jinja;
 
 /**
- * What a name stands for that nothing was set to: prints as nothing and is false, but has no attributes.
+ * The value of an undefined variable. It prints as the empty string and is falsy, but accessing its attributes fails.
  *
- * @param reason what a message says of it
+ * @param reason the error message of such a failure
  */
 record Undefined(String reason) {
     TemplateFailure failure() {

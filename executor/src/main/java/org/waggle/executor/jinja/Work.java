@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** What one rendering has done so far; it ends a template that never would. */
+/** Tracks the resources that one rendering has used, and aborts a template that exceeds a limit. */
 final class Work {
     private static final int MOST_STEPS = 2_000_000;
     private static final int MOST_CHARACTERS = 64_000_000;
@@ -30,7 +30,7 @@ final class Work {
         depth--;
     }
 
-    /** Characters of text, or elements of lists, that are about to be made. */
+    /** Counts characters or list elements that are about to be allocated. */
     void make(long size) {
         characters += size;
         if (characters > MOST_CHARACTERS || size < 0) {
@@ -38,7 +38,7 @@ final class Work {
         }
     }
 
-    /** A value that was looked at; whatever is done with it takes time by its length. */
+    /** Counts a read of a value by its length, because operations on it take proportional time. */
     void read(Object value) {
         read += value instanceof String text ? text.length() : value instanceof Collection<?> items ? items.size() : 1;
         if (read > MOST_READ) {
@@ -46,7 +46,7 @@ final class Work {
         }
     }
 
-    /** A list or map that was put together, with all that it holds, however often it holds the same. */
+    /** Counts a new list or map with its contents, recursively; repeated references count each time. */
     <T> T made(T value) {
         make(1);
         if (value instanceof String text) {

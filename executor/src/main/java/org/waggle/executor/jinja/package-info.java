@@ -1,6 +1,6 @@
 /**
- * The part of the Jinja template language that chat templates use, with Python's values and nothing of Java's: a
- * template can reach no object, file or clock that it isn't handed, and its work is bounded.
+ * A sandboxed interpreter for the subset of Jinja that chat templates use, with Python's value semantics. A template
+ * cannot reach any Java object, file or clock that is not passed to it, and its resource use is bounded.
  */
 @NullMarked
 package org.waggle.executor.jinja;

@@ -35,7 +35,7 @@ public record AdapterConfig(JsonNode root, String path) {
     private static final String BEGINNING = "init_lora_weights";
     private static final String BASE = "base_model_name_or_path";
 
-    /** What to do with an adapter that isn't a plain LoRA. */
+    /** Advice in error messages about an adapter that is not a plain LoRA. */
     static final String MERGE = "merge it into its base model with PEFT's merge_and_unload, and use that model";
 
     /** Keys that change what an adapter computes, if they are anything but false, null, 0, empty or "none". */
@@ -53,7 +53,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "kasa_config",
             "monteclora_config");
 
-    /** Keys of how it was trained, where it came from, or what the tensors say as well. */
+    /** Keys accepted with any value: they describe training, provenance, scaling or what the tensors already show. */
     private static final Set<String> HARMLESS = Set.of(
             "target_modules",
             "exclude_modules",
@@ -75,7 +75,7 @@ public record AdapterConfig(JsonNode root, String path) {
             // PEFT corrects it to what the base model's layers need.
             "fan_in_fan_out");
 
-    /** Beginnings of training that leave the base as it is; others take away from it what they give to A and B. */
+    /** Initializations that leave the base weights unchanged; others move part of those weights into A and B. */
     private static final Set<String> PLAIN_BEGINNINGS = Set.of("gaussian", "eva", "orthogonal", "mica", "nora");
 
     private static final String PLAIN = "one that does not modify the base model; save it with PEFT's"
@@ -83,7 +83,7 @@ public record AdapterConfig(JsonNode root, String path) {
 
     private static final String SAVED = "modules_to_save";
 
-    /** What PEFT calls the head of a judge, whatever the model has. */
+    /** The module names under which PEFT saves a classification head, across architectures. */
     private static final Set<String> HEADS = Set.of("score", "classifier", "pre_classifier", "pooler");
 
     private static final String PARAMETERS = "target_parameters";
@@ -93,7 +93,7 @@ public record AdapterConfig(JsonNode root, String path) {
 
     private static final String UNKNOWN = "off: this option is not implemented; " + MERGE;
 
-    /** Returns a model's small files with the configuration of an adapter of it. */
+    /** Returns a model's config and tokenizer files plus the {@code adapter_config.json} of an adapter on it. */
     static Map<String, String> beside(Map<String, String> files, Lora lora, ModelSource base, ModelShape shape) {
         Map<String, String> all = new TreeMap<>(files);
         all.put(FILE, json(lora, base, shape));
@@ -194,7 +194,7 @@ public record AdapterConfig(JsonNode root, String path) {
                 || PLAIN_BEGINNINGS.contains(beginning.textValue().toLowerCase(Locale.ROOT));
     }
 
-    /** Later versions of PEFT turn new variants on by a truth or by settings. */
+    /** Accepts known keys, numbers and strings; newer PEFT versions enable new variants with a boolean or an object. */
     private static boolean isHarmless(String key, JsonNode value) {
         return HARMLESS.contains(key) || value.isNumber() || value.isTextual();
     }

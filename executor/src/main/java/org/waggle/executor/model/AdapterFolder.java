@@ -26,24 +26,22 @@ import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A low-rank adapter as PEFT saves it: {@code adapter_config.json}, {@code adapter_model.safetensors}, and the
- * tokenizer that it was trained with.
+ * A LoRA adapter as PEFT saves it: {@code adapter_config.json}, {@code adapter_model.safetensors}, and the tokenizer
+ * that it was trained with.
  *
- * @param storage where it lies
- * @param folder the folder
- * @param baseRevision commit of an adapter's hub base; empty for the revision in its configuration
+ * @param baseRevision commit of the base model on the Hub; empty for the revision in the adapter's configuration
  */
 record AdapterFolder(Storage storage, Path folder, String baseRevision) {
     static final String A = ".lora_A.weight";
     static final String B = ".lora_B.weight";
 
-    /** A buffer of VeLoRA's, which only its gradients read. */
+    /** Suffix of a VeLoRA buffer that only its backward pass uses. */
     private static final String FOR_GRADIENTS = ".lora_velora_embed";
 
     private static final String PICKLED = "adapter_model.bin";
 
     /**
-     * The adapter on the model that it names, without weights.
+     * Reads the adapter and its base model, without loading weights.
      *
      * @throws RunException if it isn't a plain LoRA, or a file or its base is missing or damaged
      */
@@ -83,7 +81,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 labels == 0 ? model : model.with(classifier(spec)), new SavedSettings(storage, folder).quantization());
     }
 
-    /** PEFT ignores them too, but transformers would take them as the base. */
+    /**
+     * Returns a hint if the folder also has full weights. PEFT ignores them too, but transformers uses them as the
+     * base.
+     */
     private Optional<String> unusedWeightsHint(AdapterConfig adapter) {
         return WeightFiles.exist(storage, new Path(folder, WeightFiles.MODEL))
                 ? Optional.of(
@@ -131,7 +132,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         return spec.shape().isEncoder() ? config : config.withPadding(RewardModels.padding(spec));
     }
 
-    /** The small files of the model that it makes of its base. */
+    /** Returns the base model's config and tokenizer files, overridden by the adapter's own tokenizer. */
     Map<String, String> files() {
         Path base = base(config()).path();
         return new OwnTokenizer(folder, own(), new ModelFolder(storage, base).files()).files();
@@ -225,7 +226,10 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Whole embeddings, which PEFT saves after new tokens, biases, or a head would be left out without a word. */
+    /**
+     * Rejects missing and extra tensors. Extra ones would be silently ignored: biases, a head, or the full embeddings
+     * that PEFT saves after tokens are added.
+     */
     private void requireTargetsAlone(Set<String> tensors, List<Parameter> parameters) {
         Set<String> further = new TreeSet<>(tensors);
         Set<String> missing = new TreeSet<>();
@@ -254,7 +258,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** Small files beside the adapter: a whole tokenizer, or what there is of one. */
+    /** Returns the tokenizer files in the adapter's folder, which may be incomplete. */
     private Map<String, String> own() {
         ModelFolder own = new ModelFolder(storage, folder);
         Map<String, String> files = new TreeMap<>();

@@ -8,7 +8,7 @@ import org.waggle.common.weights.SafetensorsFile;
 public final class FloatBytes {
     private FloatBytes() {}
 
-    /** The bytes of values, ready to be read. */
+    /** Encodes floats into a buffer at position 0. */
     public static ByteBuffer of(float[] values) {
         ByteBuffer bytes = ByteBuffer.allocate(Math.multiplyExact(values.length, Float.BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
@@ -16,14 +16,14 @@ public final class FloatBytes {
         return bytes;
     }
 
-    /** The values of bytes. */
+    /** Decodes bytes into floats. */
     public static float[] floats(byte[] bytes) {
         float[] values = new float[bytes.length / Float.BYTES];
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
         return values;
     }
 
-    /** A run of float32 values of a file, from a byte on. */
+    /** Reads {@code length} float32 values from a file, starting at byte {@code begin}. */
     public static float[] read(SafetensorsFile file, long begin, int length) {
         byte[] bytes = new byte[Math.multiplyExact(length, Float.BYTES)];
         file.read(begin, ByteBuffer.wrap(bytes));

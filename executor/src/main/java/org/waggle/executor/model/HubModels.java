@@ -43,7 +43,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             ChatTemplate.FURTHER + "*" + ChatTemplate.SUFFIX))
             .toList();
 
-    /** The models of this process's environment. */
+    /** Uses this process's Hub environment. */
     public HubModels(Storage storage) {
         this(storage, HubEnvironment.current());
     }
@@ -148,7 +148,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
         return isAdapter(pinned) ? Optional.empty() : ModelFormat.of(new ModelFolder(storage, folder(pinned)));
     }
 
-    /** Of a {@link ModelFormat}, these are all its files. */
+    /** Returns the names of the weight files, or of all files for a model in a {@link ModelFormat}. */
     private List<String> weights(HubId pinned) {
         Optional<ModelFormat> format = format(pinned);
         if (format.isPresent()) {

@@ -28,12 +28,12 @@ import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A model of a recipe as a run begins with it.
+ * A recipe's model in its initial state.
  *
- * @param spec what it is
- * @param weights where the weights that are trained come from
- * @param base where the weights lie that an adapter is added to; the same as {@code weights} without an adapter
- * @param hints what a person should know of it
+ * @param spec its description, without weights
+ * @param weights source of the trainable weights
+ * @param base source of an adapter's base weights; the same as {@code weights} without an adapter
+ * @param hints notes about the model to show to the user
  */
 public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base, List<String> hints)
         implements Serializable {
@@ -44,12 +44,12 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         hints = List.copyOf(hints);
     }
 
-    /** A model that there is nothing to say of. */
+    /** Creates a model without hints. */
     public Model(ModelSpec spec, InitialWeights weights, InitialWeights base) {
         this(spec, weights, base, List.of());
     }
 
-    /** Opens it in this process, with its weights. */
+    /** Loads the model and its weights in this process. */
     public OpenPolicy open(ComputeSettings settings) {
         OpenPolicy opened = OpenPolicy.frozen(spec, settings, new FrozenWeights(base));
         if (!(spec.adapter() instanceof Lora lora)) {
@@ -67,9 +67,9 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     }
 
     /**
-     * A model with random weights.
+     * Returns a model with random weights.
      *
-     * @param values number of values that it says as a judge; 0 for a model that writes
+     * @param values number of classifier outputs; 0 for a language model
      */
     static Model random(String name, RandomLlama recipe, Seed runSeed, int values) {
         CharacterTokenizer tokenizer = new CharacterTokenizer(recipe.alphabet());
@@ -84,12 +84,12 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return new Model(new ModelSpec(name, shape, files, recipe.prompts(), recipe.adapter()), weights, weights);
     }
 
-    /** A model to measure with. */
+    /** Returns a model for benchmarks. */
     public static Model of(DummyModel model) {
         return new Model(model.spec(), model.weights(), model.weights());
     }
 
-    /** This model with values that it says besides what it writes; new ones are 0, what is in no file. */
+    /** Returns this model with a value head beside its LM head. Weights that no file holds start at 0. */
     Model withValues(ValueHead head) {
         return head.values() == 0 ? this : new Model(spec.withValues(head), weights, base, hints);
     }
@@ -109,12 +109,12 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
         return new Model(spec.with(spec.adapter(), config.into(spec.files())), weights, base, hints);
     }
 
-    /** This model by the name of a node that trains it. */
+    /** Returns this model, renamed after the node that trains it. */
     public Model named(String node) {
         return new Model(spec.named(node), weights, base, hints);
     }
 
-    /** This model with the tokenizer among other files, which nobody need be told of. */
+    /** Returns this model with the tokenizer from the given files, and without hints. */
     Model withTokenizer(Map<String, String> files) {
         return new Model(spec.with(spec.adapter(), OwnTokenizer.replaced(spec.files(), files)), weights, base);
     }

@@ -3,17 +3,17 @@ package org.waggle.executor.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the models that a run has saved.
+ * Selects one of the models that a run has saved.
  *
- * @param checkpoint step of the checkpoint; null takes the newest
- * @param node name of the node; null takes the first
+ * @param checkpoint step of the checkpoint; null for the newest
+ * @param node name of the node; null for the first
  */
 public record ModelChoice(
         @Nullable Integer checkpoint, @Nullable String node) {
-    /** The first node's, of the newest checkpoint, or of the best if that is the run's result. */
+    /** The first node's model in the newest checkpoint, or in the best one if that is the run's result. */
     public static final ModelChoice NEWEST = new ModelChoice(null, null);
 
-    /** Whether something was chosen: only a run has a choice. */
+    /** Returns whether a checkpoint or node was given, which is only valid for a run. */
     boolean isMade() {
         return checkpoint != null || node != null;
     }

@@ -42,7 +42,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
         ADAPTER_ONLY
     }
 
-    /** Refuses a folder that is there already. */
+    /** Fails if the folder already exists. */
     public void check() {
         if (storage.exists(folder)) {
             throw RunException.input(

@@ -37,15 +37,13 @@ import org.waggle.executor.tokenizer.TokenizerFiles;
  * A model in Hugging Face layout: {@code config.json}, {@code model.safetensors} or several files with an index,
  * {@code tokenizer.json} and the small files beside them.
  *
- * @param storage where it lies
- * @param folder the folder
  * @param baseRevision commit of an adapter's hub base; empty for the revision in its configuration
  */
 public record ModelFolder(Storage storage, Path folder, String baseRevision) {
-    /** The numbers that define it. */
+    /** File name of the model configuration. */
     public static final String CONFIG = "config.json";
 
-    /** How it generates by default. */
+    /** File name of the default generation settings. */
     public static final String GENERATION = Tokenizer.GENERATION_FILE;
 
     /** The SentencePiece model, which only converters read. Its bytes are held as ISO 8859-1 characters. */
@@ -70,10 +68,10 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /**
-     * Opens the model, without its weights, and checks that they fit.
+     * Opens the model and checks the shapes of its weights, without loading them.
      *
-     * @param prompts how it is given the prompts of a task
-     * @throws RunException if a file is missing or damaged, or the weights aren't those of the configuration
+     * @param prompts the prompt format
+     * @throws RunException if a file is missing or damaged, or the weights don't match the configuration
      */
     public Model model(String name, PromptRecipe prompts) {
         Model model = storage.exists(new Path(folder, AdapterConfig.FILE))
@@ -197,8 +195,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /**
-     * Opens the model as one that also says values: those of the critic in the folder, if there is one with as many;
-     * else new ones that begin at 0.
+     * Opens a language model with the given value head, which is read from the folder's critic file or else starts at
+     * 0.
      */
     Model writer(String name, PromptRecipe prompts, ValueHead head) {
         Model model = model(name, prompts);
@@ -214,8 +212,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /**
-     * Opens the model as a judge. One that is a judge with so many values goes on as it is; of another, the head is
-     * left out, and new values begin at 0.
+     * Opens the model as a reward model. A classifier with {@code values} outputs is used unchanged. Any other model's
+     * head is replaced by one that starts at 0.
      */
     Model judge(String name, PromptRecipe prompts, int values) {
         Model opened = model(name, prompts);
@@ -232,7 +230,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
         ModelShape judge = shape.asClassifier(values);
         StoredTensors tensors = tensors(shape);
-        // What is in no file is 0.
+        // Weights that no file holds start at 0.
         StoredWeights stored =
                 stored(WeightFiles.MODEL, tensors.renamed(ClassifierHead.pretrained(judge, tensors)), CONFIG);
         Map<String, String> files = (shape.isEncoder() ? config.withEncoderHead(values) : config.withHead(values))
@@ -241,14 +239,14 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         return QuantizedModels.asStored(spec, stored, opened.hints());
     }
 
-    /** Weights of a file in the folder, which must have these parameters. */
+    /** Returns the weights of a file in the folder, after checking that it has these parameters. */
     public StoredWeights stored(String name, List<Parameter> parameters, String config) {
         Path file = new Path(folder, name);
         check(file, parameters, config);
         return new StoredWeights(new SerializableStorage(storage.configuration()), file.toString(), parameters);
     }
 
-    /** What lies beside the weights that are trained of a model: an adapter has its own configuration instead. */
+    /** Returns the files to save beside the trained weights. An adapter has its own configuration file. */
     public static Map<String, byte[]> small(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
         if (spec.adapter() instanceof Lora && spec.media().isPresent()) {
@@ -264,7 +262,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         return encoded(files, spec);
     }
 
-    /** What lies beside all weights of a model, an adapter merged. */
+    /** Returns the files to save beside the full weights, into which any adapter is merged. */
     static Map<String, byte[]> whole(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
         files.remove(AdapterConfig.FILE);
@@ -284,9 +282,9 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /**
-     * The small files of the folder by name: the tokenizer's and how to generate.
+     * Returns the folder's configuration, tokenizer and chat template files by name.
      *
-     * @throws RunException if one that every model needs is missing
+     * @throws RunException if a required file is missing
      */
     public Map<String, String> files() {
         Map<String, String> files = new TreeMap<>();
@@ -299,7 +297,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         return TokenizerFiles.completed(files, folder);
     }
 
-    /** The small files that its tokenizer is opened from; an adapter without one has that of its base. */
+    /** Returns the files to load the tokenizer from. An adapter without a tokenizer uses that of its base. */
     public Map<String, String> tokenizer() {
         boolean hasOne = storage.exists(new Path(folder, Tokenizer.RULES_FILE));
         return hasOne || !storage.exists(new Path(folder, AdapterConfig.FILE))
@@ -332,7 +330,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         }
     }
 
-    /** A head that isn't the embeddings would be left out without a word. */
+    /** Rejects a stored LM head that differs from the tied embeddings, since it would be silently ignored. */
     private void refuseAnotherHead(String head, String embeddings) {
         try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
             if (!files.areEqual(head, embeddings)) {

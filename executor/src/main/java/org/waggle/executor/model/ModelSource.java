@@ -78,7 +78,7 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
         if (WeightFiles.exist(storage, new Path(path, WeightFiles.MODEL))) {
             return folder().has("hf_quant_config.json") ? Optional.of(unsupported("ModelOpt")) : Optional.empty();
         }
-        // A conversion may also lie beside an adapter, or in a run's folder.
+        // An adapter or run folder may also contain a GGUF conversion.
         boolean isGguf = adapter().isEmpty()
                 && !storage.exists(new RunFolder(path).recipe())
                 && storage.listSome(path, LISTED_FILES).stream()

@@ -30,11 +30,11 @@ import org.waggle.executor.policy.ValueHead;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.executor.tokenizer.TokenizerEdits;
 
-/** The models that a recipe names. */
+/** Opens and validates a recipe's models. */
 public final class Models {
     private Models() {}
 
-    /** The model that each node trains, by the node's name. */
+    /** Returns the model that each node trains, named after the node. */
     public static List<Model> ofNodes(Recipe recipe, Storage storage) {
         return ofNodes(recipe, storage, ScoredToken.LAST);
     }
@@ -59,8 +59,8 @@ public final class Models {
     }
 
     /**
-     * As {@link #ofNodes}, for a run that may have begun: it goes on with the tokenizer of its checkpoint, also where
-     * an adapter has another one beside it than its base.
+     * Like {@link #ofNodes}, for a run that may be resuming. A resumed run keeps its checkpoint's tokenizer, even if an
+     * adapter's tokenizer differs from its base model's.
      */
     public static List<Model> ofRun(Recipe recipe, Storage storage, RunFolder folder) {
         List<Model> models = ofNodes(recipe, storage, RewardModels.scoredToken(storage, folder));
@@ -76,7 +76,7 @@ public final class Models {
                 .orElse(models);
     }
 
-    /** The latest checkpoint may be that of another model, which an earlier phase trained. A pipeline keeps its own. */
+    /** The checkpoint may hold another model, from an earlier phase. A diffusion pipeline keeps its own tokenizer. */
     private static Model withSavedTokenizer(Model model, Storage storage, Path checkpoint) {
         Path saved = new Path(checkpoint, model.spec().name());
         return model.spec().media().isEmpty() && storage.exists(saved)
@@ -125,7 +125,7 @@ public final class Models {
         }
     }
 
-    /** A judge has no head to write with. */
+    /** Rejects using one model as both a language model and a reward model, which has no LM head. */
     private static void requireOneKind(Recipe recipe, List<PhaseRecipe> phases) {
         PhaseRecipe first = phases.get(0);
         boolean writes = first.objective().trainsWriter();
@@ -212,7 +212,7 @@ public final class Models {
         return new Model(changed, model.weights(), model.base(), model.hints());
     }
 
-    /** Losses that phases descend with a model. */
+    /** Returns the objectives of the phases that use the named model. */
     private static Stream<Objective> trains(String name, Recipe recipe) {
         return recipe.phases().stream()
                 .filter(phase -> phase.model().equals(name))

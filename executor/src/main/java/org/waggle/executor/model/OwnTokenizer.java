@@ -23,12 +23,12 @@ import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.executor.tokenizer.TokenizerEdits;
 
 /**
- * The tokenizer of an adapter. It was trained with the one beside it, which is also what transformers opens by its
- * name; what that lacks is its base's.
+ * Resolves an adapter's tokenizer. The files in the adapter's folder take precedence, because it was trained with them
+ * and transformers loads them too. Missing parts come from the base model.
  *
- * @param folder of the adapter, for messages
- * @param own small files beside the adapter, by name
- * @param base small files of its base
+ * @param folder the adapter's folder, for messages
+ * @param own the adapter's configuration and tokenizer files, by name
+ * @param base the base model's files, by name
  */
 record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> base) {
     private static final Set<String> OF_THE_WEIGHTS =
@@ -38,12 +38,12 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     private static final String TEMPLATES = ".jinja";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** True if files are all that a tokenizer needs. */
+    /** Returns whether the files contain a complete tokenizer. */
     static boolean isWhole(Map<String, String> files) {
         return files.containsKey(Tokenizer.RULES_FILE) && files.containsKey(Tokenizer.CONFIG_FILE);
     }
 
-    /** Files of a model with another tokenizer. */
+    /** Returns a model's files with the tokenizer files replaced. */
     static Map<String, String> replaced(Map<String, String> files, Map<String, String> tokenizer) {
         Map<String, String> all = new TreeMap<>(tokenizer);
         all.keySet().removeAll(OF_THE_WEIGHTS);
@@ -54,7 +54,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         return all;
     }
 
-    /** The small files of the adapted model. */
+    /** Returns the adapted model's configuration and tokenizer files. */
     Map<String, String> files() {
         Map<String, String> files = isWhole(own) ? replaced(base, own) : new TreeMap<>(base);
         boolean hasTemplate = !template(own).isNull();
@@ -72,7 +72,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
                 TokenizerCache.prompts(files, new PromptRecipe.Plain()).tokenizer());
     }
 
-    /** What a person should know: in what the adapter's tokenizer isn't that of its base. */
+    /** Returns a hint if the adapter's tokenizer differs from the base model's. */
     List<String> hints() {
         List<String> others = new ArrayList<>();
         if (isWhole(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
@@ -91,11 +91,11 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     }
 
     /**
-     * This one, if the base has embeddings for its tokens. One that has only a padding too many, which many add and
-     * never give to the model, is left for the base's.
+     * Returns this tokenizer if the base model has embeddings for all its tokens. Falls back to the base's tokenizer if
+     * only the padding token lacks one: that token is often added but never fed to the model.
      *
-     * @param vocabulary number of the base's embeddings
-     * @throws RunException if there is another token without
+     * @param vocabulary number of the base model's embeddings
+     * @throws RunException if any other token has no embedding
      */
     OwnTokenizer within(int vocabulary) {
         if (!isWhole(own) || hasTheRulesOfItsBase()) {
@@ -138,7 +138,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
         }
     }
 
-    /** Null where there is none. */
+    /** Returns the chat template, or a JSON null if there is none. */
     private static JsonNode template(Map<String, String> files) {
         String file = files.get(ChatTemplate.FILE);
         return file == null ? inConfig(files) : new TextNode(file);

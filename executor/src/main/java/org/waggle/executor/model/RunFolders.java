@@ -15,15 +15,15 @@ import org.waggle.common.storage.ChecksummedFile;
 import org.waggle.common.storage.Storage;
 
 /**
- * Finds things in run folders for commands that read them.
+ * Locates a run's models, recipe and data for the commands that read them.
  *
  * @param storage Hadoop's file systems
  */
 public record RunFolders(Storage storage) {
-    /** One of them is in the folder of a model, or of an adapter. */
+    /** Files that identify a model or adapter folder. */
     private static final Set<String> CONFIGURATIONS = Set.of(ModelFolder.CONFIG, AdapterConfig.FILE);
 
-    /** The folder of a run's samples; refuses a run that has none. */
+    /** Returns a run's rollouts folder; fails if there is none. */
     public String rollouts(String run) {
         RunFolder opened = open(run);
         Path folder = opened.rollouts();
@@ -39,17 +39,17 @@ public record RunFolders(Storage storage) {
         return folder.toString();
     }
 
-    /** Where a run, if this is one, keeps the problems that it read. */
+    /** Returns the folder of a run's dataset snapshots, without checking that the source is a run. */
     public Path data(String source) {
         return meant(source).data();
     }
 
-    /** True of the folder of a run, or of a series with a promoted one. */
+    /** Returns whether the source is a run, or a series with a promoted run. */
     public boolean isRun(String source) {
         return storage.exists(meant(source).recipe());
     }
 
-    /** The folder of a run; of a series its promoted one. */
+    /** Returns a run's folder; for a series, that of its promoted run. */
     public RunFolder open(String run) {
         RunFolder folder = meant(run);
         if (!storage.exists(folder.recipe())) {
@@ -64,7 +64,7 @@ public record RunFolders(Storage storage) {
                 : "there is no such folder";
     }
 
-    /** Folders of all runs that are there: of a series each of its own, else that of {@link #open}. */
+    /** Returns the folders of all runs of a series; for any other source, the result of {@link #open}. */
     public List<RunFolder> all(String source) {
         SeriesFolder series = new SeriesFolder(storage.qualified(source));
         List<RunFolder> runs = series.runs(storage).stream()
@@ -102,7 +102,7 @@ public record RunFolders(Storage storage) {
                 storage, modelFolder(new CheckpointStore(storage, open(source).checkpoints()), choice));
     }
 
-    /** A model as a recipe names it: for a run, the folder of its result; all else as it is said. */
+    /** Returns the model path for a recipe: a run resolves to its result's folder, and anything else is unchanged. */
     public String forRecipe(String source) {
         return isModel(storage.qualified(source)) || !isRun(source)
                 ? source

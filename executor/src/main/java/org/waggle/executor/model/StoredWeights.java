@@ -21,13 +21,12 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * Weights in a model's or an adapter's folder; each shard reads its own values, widened to float32, through a buffer of
- * 1 MiB.
+ * Weights in a model or adapter folder. Each shard reads its own values, widened to float32, through a 1 MiB buffer.
  *
  * @param hadoop Hadoop's settings
- * @param file the file, as {@link WeightFiles#open} finds it
- * @param parameters what it holds, in the order of their flat vector
- * @param quantized stored names of the linear layers that are used in NF4, whether or not the file has them so
+ * @param file the path to pass to {@link WeightFiles#open}
+ * @param parameters the file's parameters, in the order of the flat vector
+ * @param quantized stored names of the linear layers that are used in NF4, whether or not they are stored in NF4
  */
 public record StoredWeights(SerializableStorage hadoop, String file, List<Parameter> parameters, Set<String> quantized)
         implements InitialWeights {
@@ -42,7 +41,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         this(hadoop, file, parameters, Set.of());
     }
 
-    /** Name of the file with what is trained of a model. */
+    /** Returns the name of the file that holds a model's trainable weights. */
     public static String file(ModelSpec spec) {
         return spec.adapter() instanceof Lora ? WeightFiles.ADAPTER : spec.weightsFile();
     }
@@ -52,7 +51,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return TensorDtypes.all(Dtype.F32).tensors(parameters);
     }
 
-    /** What is trained of a model, in its folder: its own file, and that of its critic. */
+    /** Returns the trainable weights in a model's folder, including those of its critic. */
     public static InitialWeights of(SerializableStorage hadoop, Path folder, ModelSpec spec) {
         StoredWeights model = new StoredWeights(hadoop, new Path(folder, file(spec)).toString(), spec.published());
         return spec.critic().isEmpty() ? model : model.with(critic(hadoop, folder, spec));
@@ -70,7 +69,7 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         }
     }
 
-    /** These and others of the same flat vector. */
+    /** Combines these weights with others that fill another part of the same flat vector. */
     public InitialWeights with(StoredWeights others) {
         return (from, length) -> {
             float[] values = read(from, length);

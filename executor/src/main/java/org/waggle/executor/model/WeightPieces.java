@@ -9,11 +9,11 @@ import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
 
 /**
- * All values of a flat vector, read in pieces, as a policy opens from them.
+ * Streams a flat weight vector in chunks to a policy that is loading.
  *
- * @param weights where they come from
+ * @param weights source of the values
  * @param size number of values
- * @param precision type that they are handed over in
+ * @param precision dtype to convert them to
  */
 public record WeightPieces(InitialWeights weights, long size, Precision precision) implements WeightSource {
     private static final int PIECE = 1 << 22;

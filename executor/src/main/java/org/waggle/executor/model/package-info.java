@@ -1,4 +1,4 @@
-/** Models as recipes name them: folders in Hugging Face layout, adapters, and random ones. */
+/** Loads and exports models: Hugging Face folders, adapters and randomly initialized models. */
 @NullMarked
 package org.waggle.executor.model;
 

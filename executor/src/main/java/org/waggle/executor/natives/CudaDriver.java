@@ -10,24 +10,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * NVIDIA's driver, where this machine has one. It is asked itself: DJL asks CUDA's run-time library, which the packages
- * of PyTorch have under another name.
+ * Detects GPUs by calling NVIDIA's driver directly. DJL uses the CUDA runtime library instead, which PyTorch's packages
+ * ship under another name.
  */
 public final class CudaDriver {
     private static final String LIBRARY = "libcuda.so.1";
     private static final int NAME_BYTES = 256;
     private static final String TF32 = "TORCH_ALLOW_TF32_CUBLAS_OVERRIDE";
 
-    /** What CUDA and libtorch read when they start; what the user has set stays. */
+    /** Environment variables that CUDA and libtorch read at startup. The user's values take precedence. */
     private static final Map<String, String> SETTINGS = Map.of(
-            // nvidia-smi, which tells Spark of GPUs, numbers them so; CUDA itself begins with the fastest.
+            // Match nvidia-smi, which Spark uses to find GPUs. CUDA's default is fastest first.
             "CUDA_DEVICE_ORDER",
             "PCI_BUS_ID",
-            // Else the same products of matrices may have other last bits when streams work side by side.
+            // Keeps matrix multiplications deterministic when streams run concurrently.
             "CUBLAS_WORKSPACE_CONFIG",
             ":4096:8",
-            // Products of float32 by the tensor cores, with factors of 11 bits: the outer layers take as long as all
-            // others otherwise.
+            // Without TF32, the float32 outer layers take as long as all the others together.
             TF32,
             "1");
 
@@ -36,15 +35,15 @@ public final class CudaDriver {
     private CudaDriver() {}
 
     /**
-     * A GPU that this process may use: {@code CUDA_VISIBLE_DEVICES} counts.
+     * A GPU that is visible to this process under {@code CUDA_VISIBLE_DEVICES}.
      *
-     * @param name as {@code NVIDIA H200}
-     * @param bytes its memory
+     * @param name such as {@code NVIDIA H200}
+     * @param bytes total memory
      */
     public record Gpu(String name, long bytes) implements Serializable {
         private static final double GIBI = 1L << 30;
 
-        /** For a person. */
+        /** Returns the name and memory size for display. */
         public String told() {
             return "%s, %.0f GiB".formatted(name, bytes / GIBI);
         }
@@ -57,7 +56,7 @@ public final class CudaDriver {
         return FOUND.isThere();
     }
 
-    /** The GPUs, by their numbers. */
+    /** Returns the GPUs in device index order. */
     public static List<Gpu> gpus() {
         return FOUND.gpus();
     }

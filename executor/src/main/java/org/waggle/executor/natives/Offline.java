@@ -5,20 +5,20 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * DJL without the network. Left alone it asks a cloud's metadata address who it is and reports that to its makers, when
- * its class {@code Engine} loads and with a tokenizer; and it downloads native libraries that it misses, on a GPU also
- * one for tokenizers that nobody misses.
+ * Keeps DJL off the network. By default, DJL queries the cloud metadata endpoint and sends telemetry when it loads
+ * {@code Engine} or a tokenizer. It also downloads missing native libraries, including an unneeded GPU build of
+ * tokenizers.
  */
 public final class Offline {
-    /** The environment's word on downloads; it goes before the property. */
+    /** Environment variable that overrides DJL's offline system property. */
     private static final String VARIABLE = "DJL_OFFLINE";
 
     private Offline() {}
 
     /**
-     * Tells DJL; to be called before any of its classes loads a library or makes an engine.
+     * Puts DJL in offline mode. Must be called before DJL loads a library or creates an engine.
      *
-     * @throws RunException if the environment tells it otherwise, which nothing within this JVM can overrule
+     * @throws RunException if the environment disables offline mode, which this JVM cannot override
      */
     public static void ensure() {
         ensure(System.getenv());
@@ -27,7 +27,7 @@ public final class Offline {
     static void ensure(Map<String, String> environment) {
         System.setProperty("ai.djl.offline", "true");
         System.setProperty("OPT_OUT_TRACKING", "true");
-        // Where there is a GPU, DJL wants tokenizers for it, which its jar lacks.
+        // With a GPU, DJL would look for a GPU build of tokenizers, which its jar lacks.
         System.setProperty("RUST_FLAVOR", "cpu");
         String said = environment.get(VARIABLE);
         if (said != null && !Boolean.parseBoolean(said)) {

@@ -4,19 +4,19 @@ import com.sun.jna.NativeLibrary;
 import com.sun.jna.Pointer;
 
 /**
- * How a process ends that has loaded libtorch. On its way out the C library frees what libtorch's threads may still
- * work with, and a crash would take the place of the last message.
+ * Prevents a crash at exit in a process that has loaded libtorch. Exit handlers free memory that libtorch's threads may
+ * still use, and the crash would hide the final message.
  */
 public final class ProcessEnd {
     private ProcessEnd() {}
 
-    /** Leaves out the clean-up of all libraries that are loaded by now, where the C library can: glibc. */
+    /** Skips the exit handlers of all libraries loaded so far. Works only with glibc. */
     public static void withoutCleanUp() {
         try {
             NativeLibrary libc = NativeLibrary.getProcess();
             libc.getFunction("on_exit").invokeInt(new Object[] {libc.getFunction("_exit"), Pointer.NULL});
         } catch (UnsatisfiedLinkError e) {
-            // Another C library: the clean-up takes place.
+            // Not glibc, so the exit handlers will run.
         }
     }
 }

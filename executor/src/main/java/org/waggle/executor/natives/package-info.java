@@ -1,4 +1,4 @@
-/** What holds for every native library that Waggle loads through DJL. */
+/** Setup shared by the native libraries that Waggle loads through DJL. */
 @NullMarked
 package org.waggle.executor.natives;
 

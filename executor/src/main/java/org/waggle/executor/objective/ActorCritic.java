@@ -17,15 +17,15 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The loss of a policy and, beside it, of a critic that shares all of the model but its value head. With the critic's
- * value v of a token, its value v_old when that was sampled, and the return R:
+ * A policy loss plus the value loss of a critic, which is a value head on the same model. With a token's value v, its
+ * value v_old at rollout time, and the return R:
  *
  * <pre>
- * loss = loss of the policy + value-coefficient × mean of ½ max((v - R)², (v_old + clip(v - v_old, ±value-clip) - R)²)
+ * loss = policy loss + value-coefficient × mean of ½ max((v - R)², (v_old + clip(v - v_old, ±value-clip) - R)²)
  * </pre>
  *
- * <p>Paper: PPO (arXiv:1707.06347, equation 9, without its entropy bonus). The clipped value is that of its authors'
- * code, which others took over.
+ * <p>Paper: PPO (arXiv:1707.06347, equation 9, without its entropy bonus). Value clipping follows the authors' code, as
+ * other implementations do.
  */
 @Doc("Adds a value head (critic) and its loss to a policy loss. Required by the gae advantage.")
 public record ActorCritic(
@@ -109,7 +109,7 @@ public record ActorCritic(
         return new ItemLoss(loss, derivatives, sums);
     }
 
-    /** Sum of the errors of the tokens that count, whose slopes are written down. */
+    /** Returns the value loss summed over the trained tokens, and writes its weighted derivatives to {@code slopes}. */
     private double error(TokenArrays sequence, double weight, float[] slopes, WeightedSums sums) {
         double sum = 0;
         for (int token = 0; token < sequence.length(); token++) {

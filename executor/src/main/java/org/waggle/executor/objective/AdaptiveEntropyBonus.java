@@ -11,18 +11,18 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * Another objective with a bonus for the entropy of those tokens whose update would take most of it away: likely ones
- * with a positive advantage, unlikely ones with a negative one. Over the T tokens of a sequence that count,
+ * Adds an entropy bonus for the tokens whose update would reduce entropy most: likely tokens with a positive advantage,
+ * and unlikely ones with a negative advantage. Over a sequence's T trained tokens:
  *
  * <pre>
  * loss = loss of the objective - mean c_t H_t,    c_t = min(cap, scale · softmax_t(A_t (old logp_t - mean old logp)))
  * </pre>
  *
- * <p>Paper: the token-wise entropy-adaptive term of Light-IF (arXiv:2508.03178). Its code takes softmax and means over
- * a micro-batch, so that they depend on how a batch is cut; here they are the sequence's own. The mean advantage, which
- * it subtracts, is 0 in a whole group and stays so here: within a sequence it would be each token's advantage. A token
- * weighs scale / T on average: little among thousands, much among ten. Log-probabilities are those of the policy that
- * sampled, so that every update of a step weighs alike.
+ * <p>Paper: the token-wise entropy-adaptive term of Light-IF (arXiv:2508.03178). Its code takes the softmax and means
+ * per micro-batch, so they depend on how the batch is split; here they are per sequence. It also subtracts the mean
+ * advantage, which is 0 over a group and is taken as 0 here: a per-sequence mean would cancel every token's advantage.
+ * The mean token weight is scale / T, so it is large in short completions. The sampling policy's log-probabilities are
+ * used, so all updates of a step have the same weights.
  */
 @Doc("Adds an entropy bonus weighted towards tokens at risk of entropy collapse (Light-IF).")
 public record AdaptiveEntropyBonus(
@@ -56,7 +56,7 @@ public record AdaptiveEntropyBonus(
         });
     }
 
-    /** c_t, [tokens]; 0 where a token doesn't count. */
+    /** Returns c_t, [tokens]; 0 for masked tokens. */
     private double[] weights(TokenArrays sequence) {
         double[] weights = new double[sequence.length()];
         double mean = 0;

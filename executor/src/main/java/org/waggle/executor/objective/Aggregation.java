@@ -4,8 +4,8 @@ import org.waggle.common.data.BatchTotals;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * How the losses of tokens become the loss of an update. Over all N sequences of the update, in all lanes, with T_i
- * tokens that count in sequence i and L the largest length that the sampler allows:
+ * How token losses are reduced to an update's loss. N is the update's number of sequences across all lanes, T_i the
+ * number of trained tokens in sequence i, and L the sampler's maximum completion length.
  */
 public enum Aggregation {
     /** Σ_i Σ_t loss / Σ_i T_i: every token counts the same. DAPO (arXiv:2503.14476, section 3.3). */
@@ -15,7 +15,7 @@ public enum Aggregation {
     /** Σ_i Σ_t loss / (N L): no length is favoured. Dr. GRPO (arXiv:2503.20783, section 3.2). */
     FIXED_LENGTH_MEAN;
 
-    /** What the loss of a token of this sequence is multiplied by. */
+    /** Returns the weight of each token loss in this sequence. */
     double tokenWeight(TokenArrays sequence, BatchTotals totals) {
         return switch (this) {
             case TOKEN_MEAN -> 1.0 / totals.tokens();

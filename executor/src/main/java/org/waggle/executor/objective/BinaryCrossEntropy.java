@@ -12,13 +12,13 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The loss of a judge that learns from labels: behind each token that counts, the end of a step or of the whole, its
- * value v is the log-odds that the text is right so far. The token's advantage is the label y:
+ * The loss of a verifier trained on correctness labels. After each trained token, which ends a step or the completion,
+ * the score v is the logit that the text is correct so far. The token's advantage holds the label y:
  *
  * <pre>loss = mean of -y log σ(v) - (1 - y) log σ(-v)</pre>
  *
- * <p>Papers: Training Verifiers (arXiv:2110.14168, section 4.2), of whole solutions; Let's Verify Step by Step
- * (arXiv:2305.20050, section 2.6), of steps.
+ * <p>Papers: Training Verifiers (arXiv:2110.14168, section 4.2) for whole solutions; Let's Verify Step by Step
+ * (arXiv:2305.20050, section 2.6) for steps.
  */
 @Doc("Binary cross-entropy for a verifier, whose score is the logit that a completion or step is correct.")
 public record BinaryCrossEntropy() implements Objective {

@@ -6,16 +6,15 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 
 /**
- * How often each of several heads learns from an item: as often as the item would be drawn if each had drawn its own
- * data with replacement, which is once on average (Oza and Russell, AISTATS 2001). The draw is keyed by what is said,
- * so that it is the same whenever the item comes again.
+ * Online bootstrap weights, which simulate each head resampling the data with replacement (Oza and Russell, AISTATS
+ * 2001). The seed derives from the item's tokens, so an item always gets the same weights.
  */
 final class Bootstrap {
     private static final Seed SEED = new Seed(0).at("bootstrap");
 
     private Bootstrap() {}
 
-    /** How often a head learns from an item, a draw from the Poisson distribution of mean 1. */
+    /** Returns an item's count in a head's bootstrap sample: Poisson-distributed with mean 1. */
     static int times(TrainingItem item, int head) {
         Seed own = SEED.at(head);
         for (TrainingSequence sequence : item.sequences()) {

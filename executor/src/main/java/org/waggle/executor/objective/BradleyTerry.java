@@ -15,18 +15,17 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The loss of a reward model: what it says of the preferred text should be higher than what it says of the other, by
- * the choice model of Bradley and Terry. With the value v behind the last token, the probability p that the pair is
- * labelled right and its margin m:
+ * The Bradley-Terry loss, which trains a reward model to score the chosen text above the rejected one. With the score v
+ * at the last token, the probability p that the pair's label is correct, and its margin m:
  *
  * <pre>
- * h    = v of the preferred - v of the other - m
+ * h    = chosen v - rejected v - m
  * loss = -p log σ(h) - (1 - p) log σ(-h) + center-coefficient × (sum of both v)²
  * </pre>
  *
- * <p>Several heads have the mean of their losses, each on pairs that it draws for itself: where they disagree, the data
- * don't say. Papers: InstructGPT (arXiv:2203.02155, equation 1); heads with data of their own are bootstrapped DQN's
- * (arXiv:1602.04621); the margin is the adaptive one of Secrets of RLHF II (arXiv:2401.06080).
+ * <p>With several heads, each trains on its own bootstrap sample and their losses are averaged. They disagree where the
+ * data are inconclusive. Papers: InstructGPT (arXiv:2203.02155, equation 1); bootstrapped DQN (arXiv:1602.04621) for
+ * the heads; Secrets of RLHF II (arXiv:2401.06080) for the adaptive margin.
  */
 @Doc("The Bradley-Terry reward modeling loss: -log sigmoid(chosen score - rejected score).")
 public record BradleyTerry(
@@ -109,7 +108,7 @@ public record BradleyTerry(
                         .add("rewards/accuracies", likesChosen > likesRejected ? 1 : 0, 1));
     }
 
-    /** Only the value of the whole text counts. */
+    /** Returns a head's score for the whole sequence. */
     static double end(TokenArrays sequence, int head) {
         return sequence.values()[head][sequence.length()];
     }

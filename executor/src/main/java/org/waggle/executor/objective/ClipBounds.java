@@ -28,15 +28,15 @@ record ClipBounds(double low, double high) {
                 "must be > 0: the ratio is kept below 1 + clip-high");
     }
 
-    /** -min(ρ A, clip(ρ) A) with its slope in log ρ; it is flat where the clipped product is the smaller one. */
+    /** Returns -min(ρ A, clip(ρ) A) and its derivative with respect to log ρ, which is 0 where clipping is active. */
     TokenLoss loss(double ratio, double advantage) {
         return cappedLoss(ratio, Double.POSITIVE_INFINITY, advantage);
     }
 
-    /** -min(min(ρ, cap) A, clip(ρ) A) with its slope in log ρ. */
+    /** Returns -min(min(ρ, cap) A, clip(ρ) A) and its derivative with respect to log ρ. */
     TokenLoss cappedLoss(double ratio, double cap, double advantage) {
         if (advantage == 0) {
-            // A ratio may overflow, and ∞ × 0 isn't the 0 that no advantage means.
+            // The ratio may overflow, and ∞ × 0 is NaN.
             return new TokenLoss(0, 0);
         }
         double free = Math.min(ratio, cap) * advantage;
@@ -46,12 +46,12 @@ record ClipBounds(double low, double high) {
         return new TokenLoss(-product, moves ? -product : 0);
     }
 
-    /** True where the lower bound holds a ratio back. */
+    /** Returns whether the ratio is clipped at the lower bound. */
     boolean holdsBelow(double ratio, double advantage) {
         return advantage < 0 && ratio < 1 - low;
     }
 
-    /** True where the upper bound holds a ratio back. */
+    /** Returns whether the ratio is clipped at the upper bound. */
     boolean holdsAbove(double ratio, double advantage) {
         return advantage > 0 && ratio > 1 + high;
     }

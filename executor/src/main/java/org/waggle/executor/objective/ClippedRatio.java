@@ -16,8 +16,8 @@ import org.waggle.common.spi.TokenArrays;
  *
  * <p>Papers: PPO (arXiv:1707.06347, equation 7); GRPO (arXiv:2402.03300, equations 3 and 4, the sequence mean and k3);
  * two clip bounds and the token mean are DAPO's (arXiv:2503.14476), the fixed length is Dr. GRPO's (arXiv:2503.20783).
- * Reports the share of tokens that the lower bound (A < 0) and the upper bound (A > 0) hold, and the means of ρ,
- * entropy and k3.
+ * Reports the fractions of tokens clipped at the lower bound ({@code A < 0}) and the upper bound ({@code A > 0}), and
+ * the means of ρ, entropy and k3.
  */
 @Doc("The clipped surrogate loss of PPO and GRPO, with an optional KL penalty.")
 public record ClippedRatio(

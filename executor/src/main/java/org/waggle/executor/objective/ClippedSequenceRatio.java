@@ -15,9 +15,10 @@ import org.waggle.executor.objective.TokenObjective.TokenLoss;
  * loss = -min(s A, clip(s, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × k3    for each token
  * </pre>
  *
- * <p>Paper: GSPO (arXiv:2507.18071, equations 5 and 7), whose bounds are two orders of magnitude closer than a token's:
- * clip-low 3e-4 and clip-high 4e-4. Advantages may differ within a sequence. Reports the shares of sequences that the
- * bounds hold. Without length normalization T is 1, so the whole completion is one action, as in TRL's RLOO.
+ * <p>Paper: GSPO (arXiv:2507.18071, equations 5 and 7), whose bounds are two orders of magnitude tighter than
+ * token-level ones: clip-low 3e-4 and clip-high 4e-4. Advantages may differ within a sequence. Reports the fraction of
+ * sequences clipped at each bound. Without length normalization T is 1, so the whole completion is one action, as in
+ * TRL's RLOO.
  */
 @Doc("The clipped surrogate loss with sequence-level importance ratios and an optional KL penalty (GSPO).")
 public record ClippedSequenceRatio(

@@ -7,15 +7,15 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The log-likelihood weighted by advantage and capped importance ratio, through which no gradient goes, so that no
- * token loses its gradient by being clipped:
+ * The log-likelihood weighted by the advantage and a capped importance ratio. The ratio is detached, so clipped tokens
+ * keep their gradient:
  *
  * <pre>
- * loss = -min(ρ, ratio-cap) A logp + kl-coefficient × k3,    slope -min(ρ, ratio-cap) A of the first term
+ * loss = -min(ρ, ratio-cap) A logp + kl-coefficient × k3,    first term's derivative: -min(ρ, ratio-cap) A
  * </pre>
  *
- * <p>Paper: CISPO in MiniMax-M1 (arXiv:2506.13585, section 3.1), with the upper bound alone, as there; the token mean
- * is its aggregation. Reports the share of tokens with A > 0 whose ratio is capped.
+ * <p>Paper: CISPO in MiniMax-M1 (arXiv:2506.13585, section 3.1), which also uses only an upper bound, and the token
+ * mean. Reports the fraction of tokens that have {@code A > 0} and a capped ratio.
  */
 @Doc("The policy gradient loss weighted by a capped importance ratio (CISPO).")
 public record ClippedWeight(

@@ -3,7 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.Doc;
 import org.waggle.common.spi.TokenArrays;
 
-/** The mean of -logp over all tokens that count: supervised training. Advantages aren't looked at. */
+/** The SFT loss: the mean of -logp over all trained tokens. Ignores advantages. */
 @Doc("The SFT loss: mean negative log-likelihood of the completion tokens.")
 public record CrossEntropy() implements TokenObjective {
     @Override

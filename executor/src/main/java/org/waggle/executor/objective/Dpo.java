@@ -6,15 +6,16 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 
 /**
- * The logistic loss of the margin between the gains of a pair, with the probability p that the pair is labelled right:
+ * The logistic loss on the margin between a pair's policy-to-reference log-ratios. With the probability p that the
+ * pair's label is correct:
  *
  * <pre>
- * h    = beta × ((logp - ref logp of the preferred) - (logp - ref logp of the other))
- * loss = -p log σ(h) - (1 - p) log σ(-h) - nll-coefficient × mean logp of the preferred tokens
+ * h    = beta × (chosen (logp - ref logp) - rejected (logp - ref logp))
+ * loss = -p log σ(h) - (1 - p) log σ(-h) - nll-coefficient × chosen mean logp
  * </pre>
  *
  * <p>Paper: DPO (arXiv:2305.18290, equation 7); its conservative form for labels below 1 is from the authors' note on
- * label noise. The last term is that of UPO (arXiv:2409.11212), which prints it with the opposite sign.
+ * label noise. The last term is from UPO (arXiv:2409.11212), which prints it with the opposite sign.
  */
 @Doc("The DPO loss: a logistic loss on the margin between the chosen and rejected policy-to-reference" + " log-ratios.")
 public record Dpo(
@@ -47,7 +48,7 @@ public record Dpo(
         this(beta, lengthNormalized, 0);
     }
 
-    /** The paper's, whose gain is that of the whole reply. */
+    /** The paper's loss, without length normalization. */
     public Dpo(double beta) {
         this(beta, false);
     }

@@ -9,9 +9,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * Supervised training on those tokens of a demonstration that surprise the policy more than it expected: the mean of
- * -logp over the share of them where {@code -logp - entropy-weight · H} is the largest, at least one, and over the
- * sequences. Tokens that it was unsure of anyway are left out, and its entropy with them.
+ * SFT on the tokens whose negative log-likelihood is highest relative to their entropy. Averages -logp over the top
+ * {@code share} of a sequence's tokens (at least one), ranked by {@code -logp - entropy-weight · H}, and then over
+ * sequences. Skipping the tokens where the policy is uncertain preserves its entropy.
  *
  * <p>Paper: Entropy-SFT of Light-IF (arXiv:2508.03178).
  */
@@ -39,7 +39,7 @@ public record EntropySft(
     @Override
     public SequenceLoss sequenceLoss(TokenArrays sequence) {
         int[] taken = taken(sequence);
-        // The sequence mean divides by all tokens that count, this one by those that are taken.
+        // Rescale the mean over all trained tokens to a mean over the selected ones.
         double weight = (double) sequence.trainedTokens() / taken.length;
         double[] slopes = new double[sequence.length()];
         double loss = 0;

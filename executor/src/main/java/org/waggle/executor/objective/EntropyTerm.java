@@ -7,14 +7,14 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.TokenArrays;
 
-/** A weighted sum of entropies beside another loss. */
+/** Subtracts a weighted sum of token entropies from a loss. */
 final class EntropyTerm {
     private EntropyTerm() {}
 
     /**
-     * The loss less Σ weight × entropy over the tokens that count.
+     * Returns the loss minus Σ weight × entropy over the trained tokens.
      *
-     * @param weights weight of each token of a sequence, [tokens]; no gradient goes through it
+     * @param weights weight of each token of a sequence, [tokens]; treated as constant in the gradient
      */
     static ItemLoss takenFrom(ItemLoss inner, List<TokenArrays> sequences, Function<TokenArrays, double[]> weights) {
         double loss = inner.loss();

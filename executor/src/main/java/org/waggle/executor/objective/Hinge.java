@@ -4,9 +4,9 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 
 /**
- * The hinge loss of the margin between the gains of a pair:
+ * The hinge loss on the margin between a pair's policy-to-reference log-ratios:
  *
- * <pre>loss = max(0, 1 - beta × ((logp - ref logp of the preferred) - (logp - ref logp of the other)))</pre>
+ * <pre>loss = max(0, 1 - beta × (chosen (logp - ref logp) - rejected (logp - ref logp)))</pre>
  *
  * <p>Paper: the hinge-norm of RSO (arXiv:2309.06657, equation 10), which uses a beta of 0.05.
  */

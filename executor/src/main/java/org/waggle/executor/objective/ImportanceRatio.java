@@ -6,7 +6,7 @@ import org.waggle.common.spi.TokenArrays;
 final class ImportanceRatio {
     private ImportanceRatio() {}
 
-    /** That of a token. */
+    /** Returns one token's ratio. */
     static double of(TokenArrays sequence, int token) {
         return Math.exp(log(sequence, token));
     }

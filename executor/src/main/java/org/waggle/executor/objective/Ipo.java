@@ -4,13 +4,13 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 
 /**
- * The squared distance of the margin between a pair's gains from a target, so that a certain preference can't drive the
- * policy arbitrarily far:
+ * Regresses the margin between a pair's policy-to-reference log-ratios on a target, so that a deterministic preference
+ * can't push the policy arbitrarily far:
  *
- * <pre>loss = (mean gain of the preferred - mean gain of the other - 1 / (2 beta))²</pre>
+ * <pre>loss = (chosen mean log-ratio - rejected mean log-ratio - 1 / (2 beta))²</pre>
  *
- * <p>Paper: IPO (arXiv:2310.12036, equation 17). Gains are averaged over tokens, as in TRL: with sums, longer pairs
- * would meet the target by their length.
+ * <p>Paper: IPO (arXiv:2310.12036, equation 17). Log-ratios are averaged over tokens, as in TRL: with sums, longer
+ * pairs would reach the target through length alone.
  */
 @Doc("The IPO loss: squared error between the margin of length-normalized log-ratios and 1 / (2 beta).")
 public record Ipo(

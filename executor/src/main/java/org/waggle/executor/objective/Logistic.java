@@ -9,17 +9,17 @@ public final class Logistic {
         return 1 / (1 + Math.exp(-x));
     }
 
-    /** -log σ(x); its slope is -σ(-x). */
+    /** Returns -log σ(x), whose derivative is -σ(-x). */
     static double loss(double x) {
         return Math.max(-x, 0) + Math.log1p(Math.exp(-Math.abs(x)));
     }
 
-    /** The loss of a margin with the probability p that its sign is right: -p log σ(x) - (1 - p) log σ(-x). */
+    /** Returns the binary cross-entropy of logit x with the soft label p: -p log σ(x) - (1 - p) log σ(-x). */
     public static double loss(double x, double label) {
         return label * loss(x) + (1 - label) * loss(-x);
     }
 
-    /** The slope of {@link #loss(double, double)}. */
+    /** Returns the derivative of {@link #loss(double, double)} with respect to x. */
     static double slope(double x, double label) {
         return (1 - label) * sigmoid(x) - label * sigmoid(-x);
     }

@@ -5,11 +5,11 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * Supervised training on the preferred side and a penalty on the odds of the other, in one, without a reference policy.
- * With p the geometric mean of a side's token probabilities:
+ * SFT on the chosen completion plus a penalty on the odds of the rejected one, without a reference policy. With p the
+ * geometric mean of a completion's token probabilities:
  *
  * <pre>
- * loss = -likelihood-weight × log p of the preferred - odds-weight × log σ(log odds of the preferred - log odds of the other)
+ * loss = -likelihood-weight × chosen log p - odds-weight × log σ(chosen log odds - rejected log odds)
  * log odds = log p - log(1 - p)
  * </pre>
  *
@@ -23,7 +23,7 @@ public record Orpo(
         @Default("1") @Doc("Weight of the SFT term, >= 0; the paper uses 1.")
         double likelihoodWeight)
         implements PairObjective {
-    /** Closest to 0 that a mean log-probability is taken for: certainty has infinite odds. */
+    /** Cap on the mean log-probability, because probability 1 has infinite odds. */
     private static final double ALMOST_CERTAIN = -1e-7;
 
     /** Checks every range. */

@@ -11,28 +11,28 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * An objective over pairs, the preferred sequence first: the mean of the pairs' losses, each times the weight of its
- * item. Reports {@code rewards/*}, what {@link #reward} makes of a side, {@code logps/*}, and how often the preferred
- * side has the larger reward.
+ * An objective over preference pairs, chosen sequence first: the mean of the pair losses, each times its item's weight.
+ * Reports {@code rewards/*} (see {@link #reward}), {@code logps/*}, and how often the chosen sequence has the higher
+ * reward.
  */
 interface PairObjective extends Objective {
     /**
      * Loss of one pair.
      *
-     * @param loss before the mean
-     * @param chosenSlope ∂loss/∂ the sum of log-probabilities of the preferred side
-     * @param rejectedSlope the same of the other side
+     * @param loss before averaging
+     * @param chosenSlope derivative with respect to the chosen sequence's summed log-probability
+     * @param rejectedSlope the same for the rejected sequence
      */
     record PairLoss(double loss, double chosenSlope, double rejectedSlope) {}
 
     /**
-     * Loss of one pair.
+     * Returns the loss of one pair.
      *
-     * @param label probability that the preferred side is the better one, 1 for certain
+     * @param label probability that the chosen sequence is the better one; 1 for a hard label
      */
     PairLoss pairLoss(PairSide chosen, PairSide rejected, double label);
 
-    /** What the objective takes a side's reward to be. */
+    /** Returns a sequence's implicit reward. */
     double reward(PairSide side);
 
     @Override

@@ -4,7 +4,7 @@ import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * One sequence of a pair, over its tokens that count.
+ * Totals over the trained tokens of one sequence in a preference pair.
  *
  * @param logp sum of log-probabilities under the policy being trained
  * @param refLogp sum of log-probabilities under the reference policy
@@ -21,7 +21,7 @@ record PairSide(double logp, double refLogp, int tokens) {
         return new PairSide(logp, refLogp, Math.max(1, sequence.trainedTokens()));
     }
 
-    /** Derivatives of a loss whose slope by {@link #logp} is given. */
+    /** Returns the per-token derivatives of a loss, given its derivative with respect to {@link #logp}. */
     static Derivatives derivatives(TokenArrays sequence, double slope) {
         Derivatives derivatives = Derivatives.zeros(sequence.length());
         for (int token = 0; token < sequence.length(); token++) {
@@ -35,12 +35,12 @@ record PairSide(double logp, double refLogp, int tokens) {
         return logp / tokens;
     }
 
-    /** How much more likely than under the reference, as a logarithm. */
+    /** Returns the policy-to-reference log-ratio. */
     double gain() {
         return logp - refLogp;
     }
 
-    /** The same for a token on average. */
+    /** Returns the mean log-ratio per token. */
     double meanGain() {
         return gain() / tokens;
     }

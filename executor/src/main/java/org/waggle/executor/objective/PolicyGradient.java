@@ -5,9 +5,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The policy gradient itself: loss = -A logp, without an importance ratio and so without a clip. Paper: REINFORCE
- * (Williams 1992). Several updates a step pull at tokens that have become unlikely as hard as at the first: keep them
- * few.
+ * The plain policy gradient: loss = -A logp, without an importance ratio or clipping. Paper: REINFORCE (Williams 1992).
+ * Use few updates per step, because tokens that have become unlikely keep their full weight.
  */
 @Doc("The REINFORCE loss: negative log-likelihood weighted by the advantage, which may be negative.")
 public record PolicyGradient(

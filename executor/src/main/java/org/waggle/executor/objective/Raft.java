@@ -5,11 +5,11 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * The log-likelihood of what was sampled, weighted by the positive part of its advantage: loss = -max(A, 0) logp.
+ * The log-likelihood of sampled tokens, weighted by the positive part of their advantage: loss = -max(A, 0) logp.
  *
- * <p>Papers: RAFT (arXiv:2304.06767) as the policy gradient that "A Minimalist Approach to LLM Reasoning"
- * (arXiv:2504.11343) writes it as. With the selector {@code best-of-group} and the advantage {@code none} it is
- * supervised training on the best completion of each group.
+ * <p>Papers: RAFT (arXiv:2304.06767), in the policy gradient form of "A Minimalist Approach to LLM Reasoning"
+ * (arXiv:2504.11343). With the selector {@code best-of-group} and the advantage {@code none} it is SFT on each group's
+ * best completion.
  */
 @Doc("The RAFT loss: negative log-likelihood weighted by the advantage, for positive advantages only.")
 public record Raft(

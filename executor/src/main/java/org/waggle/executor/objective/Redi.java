@@ -5,13 +5,13 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * Supervised training on the preferred side, and less of its opposite on the other, without a reference policy:
+ * Raises the chosen completion's likelihood and lowers the rejected one's, without a reference policy:
  *
- * <pre>loss = -mean logp of the preferred + alpha × mean logp of the other</pre>
+ * <pre>loss = -chosen mean logp + alpha × rejected mean logp</pre>
  *
- * <p>Paper: REDI (arXiv:2505.24850), with an alpha of 0.8 and after supervised training on the preferred sides. The
- * other side is pushed no further than a floor, as else the loss had no lower bound. When it runs away,
- * {@code logps/chosen} falls together with {@code logps/rejected}: then a smaller alpha or learning rate helps.
+ * <p>Paper: REDI (arXiv:2505.24850), which uses alpha 0.8 after SFT on the chosen completions. The rejected term is
+ * clamped at a floor to bound the loss. If training diverges, {@code logps/chosen} falls together with
+ * {@code logps/rejected}; lower alpha or the learning rate.
  */
 @Doc("The REDI loss: raises the chosen and lowers the rejected mean log-probability, without a reference" + " model.")
 public record Redi(

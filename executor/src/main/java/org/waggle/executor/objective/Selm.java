@@ -13,14 +13,14 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * DPO that also makes what the policy typically says less likely, so that it tries what might be better:
+ * DPO that encourages exploration by making the policy's typical completion less likely:
  *
- * <pre>loss = DPO's loss of the pair + alpha × beta × (logp - ref logp of the typical reply)</pre>
+ * <pre>loss = DPO's loss of the pair + alpha × beta × (logp - ref logp of the typical completion)</pre>
  *
- * <p>Paper: SELM (arXiv:2405.19332, equation 4.2), where the typical reply is the likeliest one of the reference
- * policy; here it is drawn, as in the paper's expectation. It may be one of the pair, which then has both slopes: the
- * share of such items is {@code typical/in-pair}. The second term has no lower bound; {@code rewards/typical} shows
- * when it runs away. With an alpha of 0 it looks at pairs alone and is DPO.
+ * <p>Paper: SELM (arXiv:2405.19332, equation 4.2), which uses the reference policy's most likely completion; here it is
+ * sampled, as in the paper's expectation. If it belongs to the pair, it gets both gradients; {@code typical/in-pair}
+ * reports how often. The second term has no lower bound, and {@code rewards/typical} shows if it diverges. With alpha 0
+ * this is plain DPO.
  */
 @Doc("DPO with an exploration term that lowers the likelihood of the policy's typical completion (SELM).")
 public record Selm(

@@ -10,13 +10,13 @@ import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
-/** An objective that looks at each sequence by itself: loss = item weight × token weight × Σ of its tokens' losses. */
+/** An objective that treats sequences independently: loss = item weight × token weight × Σ token losses. */
 interface SequenceObjective extends Objective {
     /**
      * Loss of one sequence before aggregation.
      *
-     * @param loss sum over its tokens that count
-     * @param slopes ∂loss/∂logp, [tokens]; 0 where a token doesn't count
+     * @param loss sum over the trained tokens
+     * @param slopes ∂loss/∂logp, [tokens]; 0 for masked tokens
      */
     record SequenceLoss(double loss, double[] slopes) {}
 
@@ -24,7 +24,7 @@ interface SequenceObjective extends Objective {
 
     SequenceLoss sequenceLoss(TokenArrays sequence);
 
-    /** Adds what there is to say of a sequence with at least one token that counts. */
+    /** Adds the metrics of a sequence that has at least one trained token. */
     void report(TokenArrays sequence, WeightedSums sums);
 
     @Override

@@ -13,9 +13,9 @@ import org.waggle.common.spi.TokenArrays;
  * loss = -(4 / τ) sigmoid(τ (ρ - 1)) A + kl-coefficient × k3
  * </pre>
  *
- * <p>Its slope at ρ = 1 is the policy gradient's, and falls off smoothly on both sides; a larger τ falls off faster.
- * Paper: Soft Adaptive Policy Optimization (arXiv:2511.20347), with the sequence mean. Its acronym also names a swarm
- * method that has nothing to do with it, so it isn't used here.
+ * <p>The gradient equals the policy gradient at ρ = 1 and decays smoothly on both sides, faster for a larger τ. Paper:
+ * Soft Adaptive Policy Optimization (arXiv:2511.20347), with the sequence mean. The acronym SAPO is avoided because it
+ * also names an unrelated swarm method.
  */
 @Doc("Replaces hard clipping with a sigmoid gate on the importance ratio (Soft Adaptive Policy Optimization).")
 public record SoftClippedRatio(

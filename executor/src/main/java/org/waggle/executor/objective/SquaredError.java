@@ -33,7 +33,7 @@ public record SquaredError(
         double scale)
         implements Objective {
 
-    /** Name in a sequence's attachments of its ratings, as floats, [attributes]; NaN for a missing one. */
+    /** Attachment key of a sequence's ratings: floats, [attributes], with NaN for a missing rating. */
     public static final String RATINGS = "ratings";
 
     /** Checks every range. */

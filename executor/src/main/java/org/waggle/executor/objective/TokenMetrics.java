@@ -5,28 +5,28 @@ import java.util.TreeMap;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.spi.TokenArrays;
 
-/** Numbers of single tokens, reported as means over those that count. */
+/** Per-token metrics, reported as means over the trained tokens. */
 final class TokenMetrics {
     private final SortedMap<String, TokenMetric> metrics = new TreeMap<>();
 
-    /** A number of one token. */
+    /** Computes a metric for one token. */
     @FunctionalInterface
     interface TokenMetric {
         double of(TokenArrays sequence, int token);
     }
 
-    /** Whether something is so of one token. */
+    /** A predicate on one token. */
     @FunctionalInterface
     interface TokenTest {
         boolean holds(TokenArrays sequence, int token);
     }
 
-    /** The entropy, which every objective reports. */
+    /** Starts with the entropy, which is always reported. */
     TokenMetrics() {
         with("entropy", (sequence, token) -> sequence.entropy()[token]);
     }
 
-    /** What objectives of an importance ratio report: the entropy, the mean ratio, and the KL divergence if used. */
+    /** Returns the metrics of importance-ratio objectives: entropy, mean ratio, and the KL divergence if used. */
     static TokenMetrics ofRatio(KlPenalty penalty) {
         TokenMetrics metrics = new TokenMetrics().with("ratio/mean", ImportanceRatio::of);
         return penalty.isUsed() ? metrics.with("kl", penalty::divergence) : metrics;
@@ -37,12 +37,12 @@ final class TokenMetrics {
         return this;
     }
 
-    /** The share of tokens of which something holds. */
+    /** Adds a metric for the fraction of tokens that pass the test. */
     TokenMetrics withShare(String name, TokenTest test) {
         return with(name, (sequence, token) -> test.holds(sequence, token) ? 1 : 0);
     }
 
-    /** Adds the numbers of a sequence, each with the weight of its tokens that count. */
+    /** Adds a sequence's metrics, weighted by its number of trained tokens. */
     void report(TokenArrays sequence, WeightedSums sums) {
         metrics.forEach((name, metric) -> sums.add(name, sum(metric, sequence), sequence.trainedTokens()));
     }

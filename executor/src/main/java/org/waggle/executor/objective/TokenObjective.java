@@ -3,7 +3,7 @@ package org.waggle.executor.objective;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.spi.TokenArrays;
 
-/** An objective that looks at each token by itself. */
+/** An objective that treats tokens independently. */
 interface TokenObjective extends SequenceObjective {
     /**
      * Loss of one token.
@@ -19,7 +19,7 @@ interface TokenObjective extends SequenceObjective {
 
     TokenLoss tokenLoss(TokenArrays sequence, int token);
 
-    /** What is reported as means over the tokens that count. */
+    /** Returns the metrics to average over the trained tokens. */
     TokenMetrics metrics();
 
     @Override

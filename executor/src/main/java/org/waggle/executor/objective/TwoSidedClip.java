@@ -7,14 +7,14 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.TokenArrays;
 
 /**
- * {@link ClippedRatio} whose free ratio is capped too, so that a token with a negative advantage and a huge ratio can't
- * dominate an update:
+ * {@link ClippedRatio} with a cap on the unclipped ratio, so that a token with a negative advantage and a huge ratio
+ * can't dominate an update:
  *
  * <pre>
  * loss = -min(min(ρ, ratio-cap) A, clip(ρ, 1 - clip-low, 1 + clip-high) A) + kl-coefficient × k3
  * </pre>
  *
- * <p>Paper: INTELLECT-2 (arXiv:2505.07291, section 3.4). Reports the shares of capped ratios that the bounds hold.
+ * <p>Paper: INTELLECT-2 (arXiv:2505.07291, section 3.4). The reported clip fractions use the capped ratios.
  */
 @Doc("The clipped surrogate loss with an additional cap on the unclipped importance ratio (INTELLECT-2).")
 public record TwoSidedClip(

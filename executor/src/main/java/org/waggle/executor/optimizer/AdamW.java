@@ -31,13 +31,12 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
     }
 
     /**
-     * What one update needs beside the gradient.
+     * The scalar inputs of one optimizer step.
      *
-     * @param number updates of these moments so far, this one included: from 1
-     * @param learningRate its learning rate
+     * @param number Adam's step count t, from 1
      * @param gradientScale multiplies the gradient: {@link GradientNorm#scale}
      * @param headFrom index in the flat vector at which the value head begins
-     * @param headRate learning rate from there on; weight decay follows {@code learningRate} everywhere
+     * @param headRate the value head's learning rate; weight decay follows {@code learningRate} everywhere
      */
     public record Update(int number, double learningRate, double gradientScale, long headFrom, double headRate)
             implements Serializable {
@@ -53,7 +52,7 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
     }
 
     /**
-     * The shard after an update; the given one is left as it is.
+     * Returns the updated shard, leaving the given one unchanged.
      *
      * @param gradient before scaling, [elements]
      */
@@ -69,9 +68,9 @@ public record AdamW(OptimizerRecipe settings, List<FlatRange> decaying) implemen
     }
 
     /**
-     * Updates the shard itself.
+     * Updates the shard in place.
      *
-     * @param gradient before scaling, [elements] from its position to its limit; may be memory of libtorch
+     * @param gradient before scaling, [elements] from its position to its limit; may be backed by libtorch memory
      */
     public void updateInPlace(OptimizerShard shard, FloatBuffer gradient, Update update) {
         updateInto(shard, shard, gradient, update);

@@ -3,10 +3,10 @@ package org.waggle.executor.optimizer;
 import java.io.Serializable;
 
 /**
- * A stretch of the vector that a model's parameters are laid out in.
+ * A range of a model's flat parameter vector.
  *
- * @param from first element
- * @param to element after the last one
+ * @param from start index, inclusive
+ * @param to end index, exclusive
  */
 public record FlatRange(long from, long to) implements Serializable {
     /** Checks the order. */

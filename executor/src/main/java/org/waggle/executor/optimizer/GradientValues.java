@@ -2,9 +2,9 @@ package org.waggle.executor.optimizer;
 
 import java.nio.FloatBuffer;
 
-/** Values of a gradient, float32, wherever they were computed. */
+/** A float32 gradient on any device. */
 @FunctionalInterface
 public interface GradientValues {
-    /** The values in the machine's memory, [elements] from the buffer's beginning; not to be changed. */
+    /** Returns the values in host memory, [elements] from the start of the buffer. Callers must not modify them. */
     FloatBuffer floats();
 }

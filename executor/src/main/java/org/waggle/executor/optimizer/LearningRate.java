@@ -22,7 +22,7 @@ import org.waggle.common.recipe.ScheduleRecipe;
  * @param updates number of updates of the phase, at least 1
  */
 public record LearningRate(double peak, ScheduleRecipe schedule, long updates) implements Serializable {
-    /** The rates of a phase. */
+    /** Returns the learning rate schedule of a phase. */
     public static LearningRate of(OptimizerRecipe optimizer, long updates) {
         return new LearningRate(optimizer.learningRate(), optimizer.schedule(), updates);
     }

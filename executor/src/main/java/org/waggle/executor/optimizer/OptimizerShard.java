@@ -1,12 +1,12 @@
 package org.waggle.executor.optimizer;
 
 /**
- * A shard of a model's weights in float32, with the moments of AdamW.
+ * A shard of a model's weights in float32, with their AdamW moments.
  *
- * @param start place of its first element in the model's flat vector
+ * @param start index of its first element in the model's flat vector
  * @param weights [elements]
- * @param firstMoment moving mean of the gradient, [elements]
- * @param secondMoment moving mean of the squared gradient, [elements]
+ * @param firstMoment moving average of the gradient, [elements]
+ * @param secondMoment moving average of the squared gradient, [elements]
  */
 public record OptimizerShard(long start, float[] weights, float[] firstMoment, float[] secondMoment)
         implements TrainedShard {
@@ -34,7 +34,7 @@ public record OptimizerShard(long start, float[] weights, float[] firstMoment, f
         optimizer.updateInPlace(this, gradient.floats(), update);
     }
 
-    /** The same values in arrays of their own. */
+    /** Returns a deep copy. */
     public OptimizerShard copy() {
         return new OptimizerShard(start, weights.clone(), firstMoment.clone(), secondMoment.clone());
     }

@@ -2,13 +2,13 @@ package org.waggle.executor.optimizer;
 
 import java.io.Serializable;
 
-/** Weights with the moments of AdamW, wherever they are updated. */
+/** A shard of weights and their AdamW moments, on any device. */
 public interface TrainedShard extends Serializable {
-    /** The values in Java's arrays: the shard itself, or a copy of it. */
+    /** Returns this shard if it is on the Java heap, else a copy that is. */
     OptimizerShard onHeap();
 
     /**
-     * Updates the shard itself.
+     * Updates the shard in place.
      *
      * @param gradient before scaling, [elements]
      */

@@ -1,4 +1,4 @@
-/** AdamW over shards of a model's flat vector, its learning rate and the clip of the gradient's norm. */
+/** Sharded AdamW, learning rate schedules and gradient clipping. */
 @NullMarked
 package org.waggle.executor.optimizer;
 

@@ -9,17 +9,16 @@ import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A model for measurements that don't depend on what it says: small random weights, a few values again and again, which
- * are there at once.
+ * A model for benchmarks, where the output doesn't matter. Its small random weights repeat, so they are quick to
+ * generate.
  *
- * @param spec its tokenizer knows the first of its tokens only
- * @param weights its weights
+ * @param spec its tokenizer covers only the first few token ids
  */
 public record DummyModel(ModelSpec spec, InitialWeights weights) {
     private static final double DEVIATION = 0.02;
     private static final int PERIOD = 65_521; // a prime, so that no two rows of a matrix are equal
 
-    /** A model of a shape. */
+    /** Returns a dummy model with the given shape. */
     public static DummyModel of(ModelShape shape) {
         CharacterTokenizer tokenizer = new CharacterTokenizer("0123456789");
         Map<String, String> files = Map.of(

@@ -7,11 +7,11 @@ import org.waggle.common.weights.FileRegion;
 import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
-/** Where the weights of a model come from when a run begins; read shard by shard, on the executors. */
+/** The source of a model's initial weights, which executors read shard by shard. */
 @FunctionalInterface
 public interface InitialWeights extends Serializable {
     /**
-     * A run of the model's flat vector.
+     * Reads a range of the model's flat weight vector.
      *
      * @param from index of the first value
      * @param length number of values

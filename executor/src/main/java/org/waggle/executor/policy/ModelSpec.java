@@ -22,13 +22,13 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * A model without its weights: small enough to travel to every executor.
+ * A model without its weights, small enough to send to every executor.
  *
- * @param name its name in the recipe; where it is trained, the node's
- * @param shape the numbers that define it
- * @param files the small files of its folder (configuration, tokenizer, …) by name; carried over to every checkpoint
- * @param prompts how it is given the task's prompts
- * @param adapter what of it is trained
+ * @param name its name in the recipe; during training, the node's name
+ * @param shape its architecture and dimensions
+ * @param files the small files of its folder (configuration, tokenizer, …) by name; copied to every checkpoint
+ * @param prompts its prompt format
+ * @param adapter the adapter to train, if any
  * @param quantized names of the linear layers' weights that are held in NF4
  */
 public record ModelSpec(
@@ -61,7 +61,7 @@ public record ModelSpec(
         return parameter.isLinear() && quantized.contains(parameter.name());
     }
 
-    /** Returns its shape, unless it generates text. */
+    /** Returns its media shape; empty for a text model. */
     public Optional<MediaShape> media() {
         return shape instanceof MediaShape media ? Optional.of(media) : Optional.empty();
     }
@@ -71,7 +71,7 @@ public record ModelSpec(
         return media().map(MediaShape::mediaType).orElse(Attachment.TEXT);
     }
 
-    /** Returns the path of its whole weights' file in a model folder. */
+    /** Returns the path of the full weights file within a model folder. */
     public String weightsFile() {
         return media().map(MediaShape::weightsFile).orElse(WeightFiles.MODEL);
     }
@@ -84,14 +84,14 @@ public record ModelSpec(
     }
 
     /**
-     * What of {@link #trained} is a critic's: the values that a model says which also writes. Others have no place for
-     * it, so it lies in a file of its own.
+     * Returns the {@link #trained} parameters of a language model's value head. They are stored in a separate file,
+     * because other libraries don't expect them.
      */
     public List<Parameter> critic() {
         return trained().stream().filter(this::isCritics).toList();
     }
 
-    /** All of {@link #trained} but the critic: what others find in the model's own file. */
+    /** Returns the {@link #trained} parameters without the critic's, as stored in the model or adapter file. */
     public List<Parameter> published() {
         return trained().stream().filter(parameter -> !isCritics(parameter)).toList();
     }
@@ -100,12 +100,12 @@ public record ModelSpec(
         return shape.hasLmHead() && parameter.isValueHead();
     }
 
-    /** Type that what is trained travels in: an adapter's values are float32 whatever its base computes in. */
+    /** Returns the dtype in which trainable weights are transferred: always float32 for an adapter. */
     public Precision precision(Precision ofBase) {
         return adapter instanceof Lora ? Precision.FLOAT32 : ofBase;
     }
 
-    /** Number of values that are trained. */
+    /** Returns the number of trainable parameters. */
     public long parameters() {
         return trained().stream().mapToLong(Parameter::size).sum();
     }
@@ -144,23 +144,23 @@ public record ModelSpec(
         }
     }
 
-    /** The same model by another name. */
+    /** Returns a copy with another name. */
     public ModelSpec named(String other) {
         return new ModelSpec(other, shape, files, prompts, adapter, quantized);
     }
 
-    /** The same model, which says values too. */
+    /** Returns a copy with a value head. */
     public ModelSpec withValues(ValueHead head) {
         return new ModelSpec(name, head.addedTo(shape), files, prompts, adapter, quantized);
     }
 
-    /** The same model, given prompts in another way. */
+    /** Returns a copy with another prompt format. */
     public ModelSpec with(PromptRecipe other) {
         ModelShape formatted = shape instanceof MediaShape media ? media.with(other) : shape;
         return new ModelSpec(name, formatted, files, other, adapter, quantized);
     }
 
-    /** The same model with something else of it trained, and the files that go with that. */
+    /** Returns a copy with another adapter and the matching files. */
     public ModelSpec with(AdapterRecipe other, Map<String, String> otherFiles) {
         return new ModelSpec(name, shape, otherFiles, prompts, other, quantized);
     }

@@ -12,11 +12,11 @@ import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * A model with its weights in native memory and its tokenizer, ready to sample and to train. Safe for several threads.
+ * A model loaded in native memory, with its tokenizer, ready for sampling and training. Thread-safe.
  *
- * @param spec what it is
- * @param policy weights
- * @param prompts problem → ids, with the tokenizer; not closed with the policy
+ * @param spec the model's description
+ * @param policy the loaded weights
+ * @param prompts encodes problems as token ids; not closed with the policy
  */
 public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) implements NativeModel {
     /** Opens a model; the weights are read once. */
@@ -31,7 +31,7 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) impleme
                 spec, spec.shape().openFrozen(settings, weights, spec.adapter() instanceof Lora), prompts);
     }
 
-    /** Text ↔ ids. */
+    /** Returns the model's tokenizer. */
     public Tokenizer tokenizer() {
         return prompts.tokenizer();
     }
@@ -41,12 +41,12 @@ public record OpenPolicy(ModelSpec spec, Policy policy, Prompts prompts) impleme
         return policy.session(new DecodingSpec(tokenizer(), slots, maxLength));
     }
 
-    /** Opens this model, which is the base of the given one, with the adapter of that. */
+    /** Opens the model {@code other} by applying its adapter to this base model. */
     public OpenPolicy adapted(ModelSpec other, Lora lora, WeightSource weights) {
         return new OpenPolicy(other, policy.adapted(lora, weights), prompts);
     }
 
-    /** The same open model, whose chat template writes the real day: for what a person asks. */
+    /** Returns a view whose chat template uses the current date, for inference on the user's prompts. */
     public OpenPolicy today() {
         return new OpenPolicy(spec, policy, prompts.today());
     }

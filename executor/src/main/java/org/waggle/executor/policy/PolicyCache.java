@@ -17,7 +17,7 @@ public final class PolicyCache {
     private final Map<PolicyKey, Entry> entries = new HashMap<>();
     private String currentRun = "";
 
-    /** A policy and the number of its users. */
+    /** A policy and its reference count. */
     private static final class Entry {
         private final NativeModel policy;
         private int users;
@@ -33,9 +33,9 @@ public final class PolicyCache {
     }
 
     /**
-     * Works with a policy, which stays open meanwhile.
+     * Calls a function with a policy, which stays open during the call.
      *
-     * @param open opens it; called under a lock, so that lanes that want the same version gather it once
+     * @param open opens the policy; called under a lock, so that lanes that need the same version gather it once
      */
     public <R> R use(PolicyKey key, Supplier<OpenPolicy> open, Function<OpenPolicy, R> work) {
         try (Held<OpenPolicy> held = hold(key, open)) {
@@ -43,7 +43,7 @@ public final class PolicyCache {
         }
     }
 
-    /** A policy that stays open until this is closed, and longer if nothing else is opened. */
+    /** Returns a handle that keeps a policy open. After the handle is closed, the policy stays cached until evicted. */
     public Held<OpenPolicy> hold(PolicyKey key, Supplier<OpenPolicy> open) {
         return new Held<>(acquire(key, open), OpenPolicy.class);
     }
@@ -59,7 +59,7 @@ public final class PolicyCache {
         closeIf(entries.entrySet().iterator(), entry -> !entry.getKey().run().equals(run));
     }
 
-    /** The right to use a model; closed once. */
+    /** A handle that keeps a model open. Close it exactly once. */
     public final class Held<T> implements AutoCloseable {
         private final Entry entry;
         private final Class<T> type;
@@ -80,7 +80,7 @@ public final class PolicyCache {
         }
     }
 
-    /** Closes whatever is held for a run; called when its driver is done in this JVM. */
+    /** Closes a run's unused models; called when its driver finishes in this JVM. */
     public synchronized void forget(String run) {
         closeIf(entries.entrySet().iterator(), entry -> entry.getKey().run().equals(run));
     }

@@ -3,16 +3,19 @@ package org.waggle.executor.policy;
 import java.io.Serializable;
 
 /**
- * Names the weights of one model at one moment.
+ * Identifies one version of a model's weights.
  *
  * @param run unique for each start of a driver
- * @param model what was gathered: a policy, a reference, a base
- * @param node whose it is
- * @param version rises whenever the weights change
- * @param inTurn whether the nodes' weights of this model are open one after the other, not side by side
+ * @param model which model, such as the policy, reference or base
+ * @param node index of the node that owns it
+ * @param version increases whenever the weights change
+ * @param inTurn whether the nodes' weights of this model are loaded one at a time
  */
 public record PolicyKey(String run, String model, int node, long version, boolean inTurn) implements Serializable {
-    /** A driver runs one run after the other, so that the next one ends what executors hold of the last. */
+    /**
+     * Returns whether opening {@code other} evicts this entry. A driver's runs are sequential, so another run always
+     * does.
+     */
     boolean isOutdatedBy(PolicyKey other) {
         return !run.equals(other.run) || (model.equals(other.model) && isOlderOrInTurnBefore(other));
     }

@@ -7,13 +7,8 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * A new adapter, which changes nothing yet: A by its {@link Lora.Init}, B zero, and what it has whole as the base has
- * it. A value is keyed by its parameter's name and place, so any cut into shards gives the same adapter.
- *
- * @param shape the model
- * @param lora the adapter
- * @param base weights of the model
- * @param seed seed of the adapter
+ * Initial LoRA weights, which leave the model's output unchanged: A follows {@link Lora.Init}, B is zero, and any value
+ * head is copied from the base. Values are seeded by parameter name and index, so they don't depend on sharding.
  */
 public record RandomAdapter(ModelShape shape, Lora lora, InitialWeights base, Seed seed) implements InitialWeights {
     private static final String A = ".lora_A.weight";
@@ -38,7 +33,7 @@ public record RandomAdapter(ModelShape shape, Lora lora, InitialWeights base, Se
                 }
             }
             if (parameter.isValueHead() && begin < end) {
-                // The last rows of both vectors.
+                // The value head is at the end of both flat vectors.
                 long toBase = shape.layout().size() - layout.size();
                 float[] own = base.read(begin + toBase, (int) (end - begin));
                 System.arraycopy(own, 0, values, (int) (begin - from), own.length);

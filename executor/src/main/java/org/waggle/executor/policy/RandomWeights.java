@@ -6,12 +6,10 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
 /**
- * Random weights: matrices normal with mean 0, norms 1. A value is keyed by its parameter's name and place, so any cut
- * into shards gives the same model.
+ * Random initial weights: matrices are normally distributed with mean 0, and norm weights are 1. Values are seeded by
+ * parameter name and index, so they don't depend on sharding.
  *
- * @param shape the model
  * @param deviation standard deviation of the matrices' values
- * @param seed seed of the model
  */
 public record RandomWeights(ModelShape shape, double deviation, Seed seed) implements InitialWeights {
     @Override

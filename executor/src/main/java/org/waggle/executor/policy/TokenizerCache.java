@@ -16,11 +16,11 @@ import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * The tokenizers and chat templates of this JVM, opened once for each model and safe for several threads. The least
- * used fall out; whoever still holds one may go on using it, and its memory is freed with the last of them.
+ * A thread-safe, per-JVM LRU cache of tokenizers and chat templates. An evicted tokenizer stays usable, and is freed
+ * once nothing references it.
  */
 public final class TokenizerCache {
-    /** Models whose tokenizers are kept open. */
+    /** Maximum number of cached tokenizers. */
     static final int MOST = 16;
 
     private static final Map<Map<String, String>, Opened> OPEN =
@@ -35,7 +35,7 @@ public final class TokenizerCache {
 
     private record Opened(Tokenizer tokenizer, Optional<ChatTemplate> template) {}
 
-    /** How a model reads problems; its tokenizer is owned by the cache. */
+    /** Returns a model's prompt encoder. The cache owns its tokenizer. */
     public static Prompts prompts(ModelSpec spec) {
         if (spec.shape() instanceof MediaShape media) {
             return prompts(media.tokenizerFiles(), new PromptRecipe.Plain());
@@ -64,7 +64,7 @@ public final class TokenizerCache {
                 : EncoderFormat.whole(spec.files(), config.input());
     }
 
-    /** How a model with these files reads problems; its tokenizer is owned by the cache. */
+    /** Returns the prompt encoder for these model files. The cache owns its tokenizer. */
     public static Prompts prompts(Map<String, String> files, PromptRecipe recipe) {
         Opened opened = OPEN.computeIfAbsent(files, TokenizerCache::open);
         return new Prompts(opened.tokenizer(), opened.template(), recipe);

@@ -1,4 +1,4 @@
-/** A policy as an executor holds it: opened once for each version, shared by all lanes of a JVM. */
+/** Loaded policies on executors. Each version is opened once and shared by all lanes of a JVM. */
 @NullMarked
 package org.waggle.executor.policy;
 

@@ -2,14 +2,14 @@ package org.waggle.executor.reward;
 
 import java.util.Optional;
 
-/** What a completion puts between {@code <answer>} and {@code </answer>}. */
+/** Extracts the text between {@code <answer>} and {@code </answer>}. */
 public final class AnswerTag {
     private static final String OPEN = "<answer>";
     private static final String CLOSE = "</answer>";
 
     private AnswerTag() {}
 
-    /** The text of the last answer that is closed; empty if there is none. */
+    /** Returns the content of the last closed answer tag, if any. */
     public static Optional<String> last(String text) {
         Optional<String> last = Optional.empty();
         int open = text.indexOf(OPEN);

@@ -8,8 +8,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * What a problem says of itself, as a channel: how much it weighs (selector {@code channel-weight}), or what a
- * reference's reply scores (composer {@code par}).
+ * Exposes a numeric dataset column as a reward channel, such as a problem's weight (selector {@code channel-weight}) or
+ * a reference completion's score (composer {@code par}).
  */
 @Doc("Returns the value of a numeric dataset column, the same for all completions of a prompt.")
 public record Column(@Doc("Column name.") String name) implements CompletionReward {
@@ -36,7 +36,7 @@ public record Column(@Doc("Column name.") String name) implements CompletionRewa
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Told below, as what isn't finite.
+            // Reported below, like a non-finite value.
         }
         throw RunException.input(
                 "Invalid %s: '%s' of problem %s (must be a finite number: the reward column reads it)",

@@ -6,7 +6,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
 
-/** 1 if the completion is the answer, white space at either end apart, else 0. */
+/** Scores 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0. */
 @Doc("Returns 1 if the completion equals the ground truth, ignoring surrounding whitespace, else 0.")
 public record ExactMatch() implements CompletionReward {
     @Override

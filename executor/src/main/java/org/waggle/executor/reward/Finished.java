@@ -7,7 +7,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.CompletionReward;
 
-/** 1 for a completion that came to its end, 0 for one that was cut off. */
+/** Scores 0 if the completion was truncated at the length limit, else 1. */
 @Doc("Returns 0 if the completion was truncated at the length limit, else 1. Use it with the gated composer"
         + " to penalize truncation.")
 public record Finished() implements CompletionReward {

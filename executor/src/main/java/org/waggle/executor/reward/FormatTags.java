@@ -12,16 +12,16 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * 1 if the completion is {@code <a>…</a><b>…</b>} for the tags a, b, … in their order, each once and with nothing but
- * white space before, between and behind them; else 0. Tags that the prompt left open count as the completion's
- * beginning. Paper: "DeepSeek-R1" (arXiv:2501.12948), format reward.
+ * Scores 1 if the completion is {@code <a>…</a><b>…</b>} for the tags a, b, …, each once and in order, with only
+ * whitespace outside them; else 0. Tags that the prompt left open count as the start of the completion. Paper:
+ * "DeepSeek-R1" (arXiv:2501.12948), format reward.
  */
 @Doc("Format reward: 1 if the completion consists of the given tags, each opened and closed once and in"
         + " order, else 0. A tag that ends the prompt counts as opened.")
 public record FormatTags(
         @Default("[think, answer]") @Doc("Tag names in order, such as [think, answer].")
         List<String> tags) implements CompletionReward {
-    /** Checks that there are tags, and that each is there once. */
+    /** Requires at least one tag, and valid, unique names. */
     public FormatTags {
         tags = List.copyOf(tags);
         Check.that(!tags.isEmpty(), "tags", tags, "must name at least one tag");
@@ -51,7 +51,7 @@ public record FormatTags(
         return text.substring(end).isBlank() ? 1 : 0;
     }
 
-    /** Of the tags that the prompt ends with those that are ours: a template may open others around each turn. */
+    /** Returns the configured tags that the prompt left open. A chat template may open others around each turn. */
     private String opened(Completion completion) {
         String opened = completion.extra().getOrDefault(Completion.OPENED, "");
         return tags.stream()
@@ -61,7 +61,7 @@ public record FormatTags(
                 .collect(Collectors.joining());
     }
 
-    /** Where a text stands; -1 if it doesn't stand there once. */
+    /** Returns the tag's index, or -1 unless it occurs exactly once. */
     private static int onlyPlace(String text, String tag) {
         int first = text.indexOf(tag);
         return first == text.lastIndexOf(tag) ? first : -1;

@@ -9,11 +9,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
-/**
- * 1 minus another reward, so that wrong is right: a control of "Reasoning or Memorization?" (arXiv:2507.10532).
- *
- * @param reward the other
- */
+/** Scores 1 minus another reward: a negative control from "Reasoning or Memorization?" (arXiv:2507.10532). */
 @Doc("Returns 1 minus another reward, as a negative control.")
 public record Inverted(@Doc("Reward to invert.") Reward reward) implements Reward {
 

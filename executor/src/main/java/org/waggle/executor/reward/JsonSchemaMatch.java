@@ -35,7 +35,7 @@ public record JsonSchemaMatch(
     /** Compiled once in a JVM. */
     private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
 
-    /** Compiles the schema, to refuse a wrong one. */
+    /** Compiles the schema, to reject an invalid one early. */
     public JsonSchemaMatch {
         try {
             COMPILED.put(schema, compiled(schema));
@@ -54,7 +54,7 @@ public record JsonSchemaMatch(
         JsonSchemaFactory.getInstance(version).getSchema(SchemaLocation.of(version.getId())).validate(node).stream()
                 .findFirst()
                 .ifPresent(wrong -> Check.that(false, "schema", schema, "must be a JSON Schema: " + wrong));
-        // No schema of elsewhere is loaded: a recipe is complete, and a reward makes no requests that nobody asked for.
+        // Load no external schemas: recipes are self-contained and make no hidden requests.
         JsonSchemaFactory factory = JsonSchemaFactory.getInstance(
                 SpecVersion.VersionFlag.V202012,
                 builder -> builder.schemaLoaders(loaders -> loaders.values(java.util.List::clear)));
@@ -82,12 +82,12 @@ public record JsonSchemaMatch(
             JsonNode value = MAPPER.readTree(completion.text());
             return !value.isMissingNode() && validator().validate(value).isEmpty() ? 1 : 0;
         } catch (JsonProcessingException | ArithmeticException | NumberFormatException e) {
-            // A number beyond what the validator can calculate with is no value of the schema's.
+            // Invalid JSON, or a number outside the validator's range.
             return 0;
         }
     }
 
-    /** Where it was sent as settings, it isn't compiled yet. */
+    /** Returns the cached validator, compiling it if this JVM has not done so yet. */
     private JsonSchema validator() {
         return COMPILED.computeIfAbsent(schema, text -> {
             try {

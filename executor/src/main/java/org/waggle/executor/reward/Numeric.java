@@ -14,14 +14,17 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * Compares the completion with the answer as numbers: 1 if they are within a tolerance, else 0 or, with partial credit,
+ * Compares the completion with the ground truth as numbers. Scores 1 within the tolerance, else 0 or, with partial
+ * credit,
  *
  * <pre>r = 1 - min(|a - b|, 1) / 2 - min(|a - b| / (|b| + 1e-6), 1) / 2</pre>
  *
- * for the completion's number a and the answer b, in [0, 1]. Paper: "Reasoning or Memorization?" (arXiv:2507.10532),
- * continuous reward. A completion that isn't one plain decimal number in the range of a double, or has none where its
- * last one counts, scores 0. Thousands may be apart by commas. In a text, a minus behind a letter, a digit or a bracket
- * is a hyphen or takes away, as in {@code 10-12 days}: it is no sign. A text that ends in a fraction has no number.
+ * in [0, 1], for the prediction a and the ground truth b. Paper: "Reasoning or Memorization?" (arXiv:2507.10532),
+ * continuous reward.
+ *
+ * <p>The score is 0 if no decimal number in the range of a double can be extracted, or if the last number is a
+ * fraction. Commas may separate thousands. A minus after a letter, digit or closing parenthesis is not a sign, as in
+ * {@code 10-12 days}.
  */
 @Doc("Compares the completion with the ground truth as decimal numbers. A completion without a number scores" + " 0.")
 public record Numeric(
@@ -36,7 +39,7 @@ public record Numeric(
         @Doc("Answer extraction: whole requires the completion to be a single number; last uses its last number.")
         Reading reading)
         implements CompletionReward {
-    /** Which number of a completion counts. */
+    /** How the number is extracted from a completion. */
     public enum Reading {
         WHOLE,
         LAST
@@ -47,7 +50,7 @@ public record Numeric(
     private static final Pattern NUMBER = Pattern.compile(SIGN
             + "([1-9][0-9]{0,2}(,[0-9]{3})+(?![0-9])(\\.[0-9]*)?|[0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
 
-    /** A sign that stands before a currency. */
+    /** A minus sign before a currency symbol. */
     private static final Pattern BEFORE_CURRENCY = Pattern.compile("(?<![\\p{L}\\p{N})%])-([$€£¥₹])(?=[0-9.])");
 
     /** Checks the tolerance. */
@@ -97,7 +100,7 @@ public record Numeric(
                 .orElse("");
     }
 
-    /** True for the 4 of {@code 3/4}, which isn't what the fraction says. */
+    /** Returns whether the number is a denominator, like the 4 in {@code 3/4}. */
     private static boolean isDivisor(String text, int start) {
         int at = start;
         while (at > 0 && " $€£¥₹".indexOf(text.charAt(at - 1)) >= 0) {
@@ -115,7 +118,7 @@ public record Numeric(
         return Optional.of(value).filter(it -> Double.isFinite(it.doubleValue()));
     }
 
-    /** The sign of mathematics, and the dash that stands for it, as that of keyboards. */
+    /** Replaces Unicode minus signs and en dashes with ASCII hyphens. */
     private static String withHyphens(String text) {
         return text.replace('\u2212', '-').replace('\u2013', '-');
     }

@@ -19,11 +19,10 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
 /**
- * What another reward says of a reply that the problem brings: the same number for all of its completions. The composer
- * {@code par} compares them with it.
+ * Scores the problem's reference completion with another reward, and gives that score to all its completions. The
+ * composer {@code par} uses it as a baseline.
  *
- * <p>Paper: PAR (arXiv:2502.18770), which compares with replies of the policy before training; here they come with the
- * data.
+ * <p>Paper: PAR (arXiv:2502.18770), which samples references from the initial policy; here they come from the dataset.
  */
 @Doc("Scores the dataset's reference completion with another reward, as a baseline for the par composer.")
 public record OfReference(

@@ -12,8 +12,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
 /**
- * 1 or 0 by chance, whatever the completion says: the control of "Reasoning or Memorization?" (arXiv:2507.10532). What
- * a model gains by it isn't learned from the reward.
+ * Scores 1 or 0 at random: the control from "Reasoning or Memorization?" (arXiv:2507.10532). Any improvement with it is
+ * not due to a reward signal.
  */
 @Doc("Returns 1 or 0 at random, as a control without a learning signal.")
 public record RandomReward(

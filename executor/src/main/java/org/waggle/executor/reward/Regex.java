@@ -11,8 +11,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * 1 if the completion matches a regular expression, else 0. RE2's expressions: their time is linear in the text,
- * whatever the policy writes; they have no back references and no look-around.
+ * Scores 1 if the completion matches a regular expression, else 0. Uses RE2, which takes linear time on any input but
+ * has no backreferences or lookaround.
  */
 @Doc("Returns 1 if the completion matches a regular expression, else 0.")
 public record Regex(
@@ -28,7 +28,7 @@ public record Regex(
         PART
     }
 
-    /** Compiles the expression once, to refuse a wrong one. */
+    /** Compiles the pattern, to reject an invalid one early. */
     public Regex {
         try {
             Pattern.compile(pattern);

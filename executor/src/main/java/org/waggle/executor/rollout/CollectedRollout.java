@@ -26,7 +26,7 @@ import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.tokenizer.ForcedText;
 
-/** A rollout that keeps what its sampler hands over. */
+/** A rollout that collects its sampler's completions in memory. */
 public final class CollectedRollout implements Sampler.Rollout {
     private final List<Sampler.Request> requests;
     private final Optional<DecodingSession> policy;
@@ -38,7 +38,7 @@ public final class CollectedRollout implements Sampler.Rollout {
     private @Nullable ModelSpec model;
     private List<Group> groups = List.of();
 
-    /** A rollout of some requests, with nothing finished. */
+    /** Creates a rollout with no completions yet. */
     public CollectedRollout(List<Sampler.Request> requests, DecodingSession policy) {
         this(requests, Optional.of(policy), new ContinuousBatch(policy));
     }
@@ -52,10 +52,10 @@ public final class CollectedRollout implements Sampler.Rollout {
     }
 
     /**
-     * What an open policy answers to some requests, [requests][completions].
+     * Samples completions from a policy, [requests][completions].
      *
-     * @param slots most sequences that are decoded at once
-     * @param around the session as the sampler sees it
+     * @param slots maximum number of sequences decoded at once
+     * @param around wraps the decoding session before the sampler uses it
      */
     public static List<List<Completion>> of(
             OpenPolicy policy,
@@ -144,7 +144,7 @@ public final class CollectedRollout implements Sampler.Rollout {
         completions.get(request).add(completion);
     }
 
-    /** What was handed over, [requests][completions], in the order of their sample indices. */
+    /** Returns the finished completions, [requests][completions], ordered by sample index. */
     public List<List<Completion>> completions() {
         return IntStream.range(0, completions.size())
                 .mapToObj(request -> completions.get(request).stream()

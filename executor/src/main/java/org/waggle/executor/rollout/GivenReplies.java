@@ -23,15 +23,13 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * Makes groups of the replies that a task has: its pairs, the better one first, or else its demonstrations. Nobody drew
- * them, so their probabilities are unknown and written as 1.
+ * Builds groups from a task's own completions: its preference pairs, chosen first, or else its demonstrations. They
+ * were not sampled, so their probabilities are unknown and recorded as 1.
  *
- * @param task where they come from
- * @param runSeed seed of the run
- * @param settings what the groups are said to be drawn with
+ * @param settings nominal sampling settings to record in the groups
  */
 public record GivenReplies(Guarded<Task> task, Seed runSeed, SamplingSettings settings) implements Serializable {
-    /** Name in {@link Completion#extra} of what the task says of a reply of a pair: chosen or rejected. */
+    /** Key in {@link Completion#extra} that marks a completion as chosen or rejected. */
     private static final String LABEL = "label";
 
     /** The group of a training problem. */

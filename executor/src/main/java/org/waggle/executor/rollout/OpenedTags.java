@@ -6,15 +6,15 @@ import java.util.List;
 import org.waggle.common.data.Completion;
 
 /**
- * The tags that a prompt ends with, which its completions only close. What is opened further up, in the question or the
- * system's words, isn't the completion's to close.
+ * Finds the opening tags at the end of a prompt, which its completions have to close. Earlier tags, in the question or
+ * system prompt, are ignored.
  */
 public final class OpenedTags {
     private static final Pattern AT_END = Pattern.compile("(?:<[A-Za-z][A-Za-z0-9_-]*>\\s*)+\\z");
 
     private OpenedTags() {}
 
-    /** The completions of a prompt, with a note of what it left open, if it did. */
+    /** Returns the completions, annotated with any tags that the prompt left open. */
     public static List<Completion> noted(String prompt, List<Completion> completions) {
         Matcher opened = AT_END.matcher(prompt);
         return opened.find()

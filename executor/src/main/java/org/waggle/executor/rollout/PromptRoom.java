@@ -7,16 +7,15 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * How long a prompt may be, so that the completion still fits.
+ * Checks that a prompt leaves room for the completion within the model's context length.
  *
- * @param model who reads it
- * @param settings how long a completion may become
+ * @param settings gives the maximum completion length
  */
 public record PromptRoom(ModelSpec model, SamplingSettings settings) {
     /**
-     * Token ids of what the model sees of a problem, [prompt tokens].
+     * Returns the token ids of a problem's prompt, [prompt tokens].
      *
-     * @throws RunException if there is none, or no room for them
+     * @throws RunException if the prompt is empty or too long
      */
     public int[] tokens(Prompts prompts, Problem problem) {
         int[] prompt = prompts.tokens(problem);

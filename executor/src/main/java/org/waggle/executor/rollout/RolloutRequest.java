@@ -4,7 +4,7 @@ import java.io.Serializable;
 import org.waggle.common.data.GroupId;
 
 /**
- * Completions to draw for one problem.
+ * A request to sample completions for one problem.
  *
  * @param group the group that they belong to
  * @param problem index of the problem within its split

@@ -22,11 +22,10 @@ import org.waggle.executor.tokenizer.Prompts;
 /**
  * Samples the groups of one lane, in a fixed order.
  *
- * @param task where problems come from
- * @param split which of its problems
- * @param sampler how completions are made
+ * @param task source of the problems
  * @param runSeed seed of the run, for the task
- * @param drawSeed seed of the draws; a token's draw is keyed by (step, node, place of the problem, sample, token)
+ * @param drawSeed sampling seed; a token's seed is derived from it by (step, node, problem's index in the batch,
+ *     sample, token)
  * @param slots sequences decoded at once
  * @param scorer scores candidates; null unless the sampler uses rewards
  */
@@ -46,7 +45,7 @@ public record RolloutWorker(
         this(task, split, sampler, runSeed, drawSeed, slots, null);
     }
 
-    /** The groups that were asked for, in the order of the requests. */
+    /** Samples the groups from a loaded policy, and returns them in request order. */
     public List<Group> run(OpenPolicy policy, long version, List<RolloutRequest> wanted) {
         return sampling().run(policy, version, ids(wanted), requests(policy.spec(), policy.prompts(), wanted));
     }

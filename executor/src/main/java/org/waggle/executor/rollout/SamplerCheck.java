@@ -7,10 +7,9 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * Checks what a sampler handed over.
+ * Validates a sampler's output.
  *
- * @param sampler who sampled
- * @param maxTokens longest completion
+ * @param maxTokens maximum completion length
  */
 record SamplerCheck(Guarded<Sampler> sampler, int maxTokens) {
     /** Throws unless the completions are those that were requested. */

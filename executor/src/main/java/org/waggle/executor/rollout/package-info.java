@@ -1,4 +1,4 @@
-/** Problems in, groups of completions out. */
+/** Samples groups of completions for problems. */
 @NullMarked
 package org.waggle.executor.rollout;
 

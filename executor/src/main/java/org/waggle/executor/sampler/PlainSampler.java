@@ -8,11 +8,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
 
-/**
- * Samples every completion from its prompt, independently: π(y | x) with the settings' temperature and truncation.
- *
- * @param settings how tokens are drawn
- */
+/** Samples every completion from its prompt, independently: π(y | x) with the settings' temperature and truncation. */
 @Doc("Samples every completion independently from its prompt, with continuous batching.")
 public record PlainSampler(
         @Default("{}") @Doc("Sampling parameters.") SamplingSettings settings) implements Sampler {

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Texts that end a completion, as vLLM has them: it ends with the token that makes one whole, and its text is cut
- * before the first of them.
+ * Stop strings, as in vLLM: generation ends at the token that completes one, and the text is cut before the earliest
+ * match.
  *
- * @param texts the texts, none empty
+ * @param texts the stop strings, none empty
  */
 record StopStrings(List<String> texts) {
-    /** As many bytes as a UTF-16 unit can have in UTF-8; a token that isn't special has at least one. */
+    /** Maximum UTF-8 bytes per UTF-16 code unit. Every non-special token has at least one byte. */
     private static final int BYTES = 3;
 
-    /** True if the last of some tokens made a text whole. */
+    /** Returns whether the latest token completed a stop string. */
     boolean end(int[] tokens, int length, Function<int[], String> decode) {
         int window = BYTES * texts.stream().mapToInt(String::length).max().orElse(0) + 1;
         return !texts.isEmpty()
@@ -26,7 +26,7 @@ record StopStrings(List<String> texts) {
         return texts.stream().anyMatch(text::contains);
     }
 
-    /** A text up to the first of these. */
+    /** Returns the text before the earliest stop string. */
     String cut(String text) {
         return text.substring(
                 0,

@@ -1,4 +1,4 @@
-/** How rollouts are made: samplers and the schedule of their decoding. */
+/** Samplers and the scheduling of their decoding. */
 @NullMarked
 package org.waggle.executor.sampler;
 

@@ -22,13 +22,13 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * Asks every reward channel. What a channel does wrong is reported by its name and the completion, and never counts as
- * a score.
+ * Calls the reward channels. A failure is reported with the channel's name and the completion, and never counts as a
+ * score.
  *
  * @param rewards channels by name
- * @param timeoutSeconds seconds that one channel may take for one group
- * @param whenFailed what becomes of a completion that a channel fails on
- * @param context the step, with the seed that all channels' seeds come from
+ * @param timeoutSeconds time limit per channel and group
+ * @param whenFailed how to handle a completion that a channel fails on
+ * @param context the step, whose seed the channels' seeds are derived from
  */
 public record ChannelWorker(
         SortedMap<String, Reward> rewards, int timeoutSeconds, FailedReward whenFailed, StepContext context)
@@ -40,12 +40,12 @@ public record ChannelWorker(
         rewards = WhereAnswered.wrap(rewards);
     }
 
-    /** Channels that stop the run when one of them fails. */
+    /** Creates a worker that stops the run if a channel fails. */
     public ChannelWorker(SortedMap<String, Reward> rewards, int timeoutSeconds, StepContext context) {
         this(rewards, timeoutSeconds, FailedReward.STOP, context);
     }
 
-    /** The same channels for problems that may lack other columns. */
+    /** Returns a copy with another set of columns that problems may lack. */
     public ChannelWorker with(Set<String> optionalColumns) {
         return new ChannelWorker(rewards, timeoutSeconds, whenFailed, context.with(optionalColumns));
     }
@@ -105,7 +105,9 @@ public record ChannelWorker(
         return new Judged(group, new TreeMap<>(Map.of(name, scores)), failures);
     }
 
-    /** All at once; where that fails, each alone, to find out which. */
+    /**
+     * Scores the whole group. On failure, retries each completion separately where possible, to find the failing ones.
+     */
     private Scores scores(Channel channel, Group group, SortedMap<Integer, String> failures) {
         try {
             return channel.scores(group);
@@ -132,7 +134,7 @@ public record ChannelWorker(
         return all;
     }
 
-    /** What stands for the scores of completions that a channel failed on, if the run may go on. */
+    /** Records a failure and returns NaN scores, or rethrows it if the run must stop. */
     private Scores missing(RunException failure, Group of, int from, SortedMap<Integer, String> failures) {
         if (whenFailed == FailedReward.STOP || failure.kind() != FailureKind.INPUT) {
             throw failure;
@@ -145,7 +147,7 @@ public record ChannelWorker(
         return Scores.of(nothing);
     }
 
-    /** A group as messages name it; one of a single completion with its first words. */
+    /** Describes a group for messages, with an excerpt if it has only one completion. */
     static String about(Group group) {
         String about =
                 "group %s, problem %s".formatted(group.id(), group.problem().id());
@@ -158,12 +160,15 @@ public record ChannelWorker(
         return ", sample %d '%s'".formatted(completion.sample(), shown);
     }
 
-    /** The step, with a group's seed below a component's. */
+    /** Returns the step context with a per-group seed derived from the component's seed. */
     StepContext context(Group group, Seed component) {
         return context.with(group.id().under(component));
     }
 
-    /** The scores, if there is for each completion a finite one, or a remark why there is none. */
+    /**
+     * Returns the scores after checking that each completion has a finite one, or is marked as failed or not
+     * applicable.
+     */
     static Scores checked(Guarded<?> judge, Group group, Scores scores) {
         judge.check(
                 scores.values().length == group.size(),
@@ -193,7 +198,7 @@ public record ChannelWorker(
                     : reward.askPatiently(about(group), question);
         }
 
-        /** A message of the reward's own doesn't know what it was asked about. */
+        /** Calls the reward, and adds its name and the group to its error messages. */
         private Scores said(Reward asked, Group group) {
             try {
                 return asked.score(group, context);

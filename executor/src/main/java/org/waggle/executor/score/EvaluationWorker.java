@@ -13,23 +13,22 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * Measures problems where their completions are, so that texts stay there. What a reward fails on is left out, where
- * the channels go on: no evaluator sees it, and a problem of which nothing is left has no metrics.
+ * Computes evaluation metrics where the completions are, so that no text is transferred. Unless reward failures stop
+ * the run, the evaluator never sees the affected completions, and skips problems that have none left.
  *
- * @param evaluator says what a problem's completions are worth
+ * @param evaluator computes a problem's metrics from its scored completions
  * @param channels all reward channels; only those that the evaluator reads are called
  */
 public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker channels) implements Serializable {
     /**
-     * What was measured of one problem.
+     * The evaluation result for one problem.
      *
-     * @param group its group
      * @param metrics by name, finite
-     * @param dropped completions that a reward failed on
+     * @param dropped number of completions that a reward failed on
      */
     public record Measured(GroupId group, SortedMap<String, Double> metrics, int dropped) implements Serializable {}
 
-    /** The measurements of the groups, in their order. */
+    /** Scores and evaluates the groups, preserving their order. */
     public List<Measured> measure(List<Group> groups) {
         ChannelWorker read = evaluator.ask("its reward channels", it -> channels.only(it::readsChannel));
         return ScoringQueue.score(groups, group -> read, this::measure);

@@ -15,11 +15,10 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 
 /**
- * What the channels said of a group.
+ * A group's scores from the reward channels.
  *
- * @param group the group
  * @param channels scores by channel; NaN where the channel failed or does not apply
- * @param failures why a channel failed, by the completion's place from 0; empty unless such completions are dropped
+ * @param failures failure messages by zero-based completion index; empty unless such completions are dropped
  */
 record Judged(Group group, SortedMap<String, Scores> channels, SortedMap<Integer, String> failures) {
     private static final Set<String> RESERVED = Set.of(
@@ -57,14 +56,16 @@ record Judged(Group group, SortedMap<String, Scores> channels, SortedMap<Integer
         return (int) failures.keySet().stream().filter(this::anyApplies).count();
     }
 
-    /** Places of the completions that every channel has judged. */
+    /** Returns the indices of the completions without failures. */
     int[] places() {
         return IntStream.range(0, group.size())
                 .filter(place -> !failures.containsKey(place))
                 .toArray();
     }
 
-    /** The group, not composed yet; completions have what was said of them, or why they were not judged. */
+    /**
+     * Returns the group before reward composition, with the channels' remarks and failures attached to its completions.
+     */
     ScoredGroup marked() {
         List<Completion> completions =
                 IntStream.range(0, group.size()).mapToObj(this::annotated).toList();

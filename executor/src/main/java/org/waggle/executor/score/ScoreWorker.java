@@ -27,8 +27,8 @@ import org.waggle.executor.rollout.CandidateScorer;
 /**
  * Scores groups: every reward channel, then the composed reward.
  *
- * @param channels asks the channels
- * @param composer makes one reward of them
+ * @param channels calls the reward channels
+ * @param composer combines their scores into one reward
  */
 public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) implements CandidateScorer {
     /** Returns a worker for use outside a training run. */
@@ -38,15 +38,15 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
                 new Guarded<>("composer", recipe.composer(), timeoutSeconds));
     }
 
-    /** The groups with their rewards, in their order. */
+    /** Scores the groups, preserving their order. */
     public List<ScoredGroup> score(List<Group> groups) {
         return ScoringQueue.score(groups, group -> channels, this::compose);
     }
 
     /**
-     * Groups of several nodes with their rewards, in their order.
+     * Scores groups from several nodes, preserving their order.
      *
-     * @param workers how each node's groups are judged, [nodes]
+     * @param workers the worker for each node, [nodes]
      */
     public static List<ScoredGroup> score(List<ScoreWorker> workers, List<Group> groups) {
         Function<Group, ScoreWorker> worker = group -> workers.get(group.id().node());
@@ -64,7 +64,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return new ScoreWorker(used, new Guarded<>("composer", new WeightedSum(weights), channels.timeoutSeconds()));
     }
 
-    /** Returns what scores a sampler's candidates; empty if it uses no rewards. */
+    /** Returns the scorer for a sampler's candidates; empty if the sampler uses no rewards. */
     public Optional<CandidateScorer> guiding(Sampler sampler) {
         if (!sampler.usesRewards()) {
             return Optional.empty();
@@ -72,7 +72,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return Optional.of(sampler.rewardChannel().isEmpty() ? this : summing(channels, sampler.rewardChannel()));
     }
 
-    /** A group with its rewards. */
+    /** Scores one group. */
     @Override
     public ScoredGroup score(Group group) {
         return score(List.of(group)).get(0);

@@ -1,4 +1,4 @@
-/** Groups in, scored groups out. */
+/** Computes rewards and evaluation metrics for groups of completions. */
 @NullMarked
 package org.waggle.executor.score;
 

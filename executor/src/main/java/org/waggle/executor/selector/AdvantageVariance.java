@@ -15,14 +15,13 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.advantage.GroupMean;
 
 /**
- * The completions of the whole batch whose advantages vary the most, a share that grows evenly from step to step. They
- * are the k with the highest and the n - k with the lowest advantages, for one k; with advantages A sorted, of m
- * completions:
+ * Selects the n of the batch's m completions that maximize advantage variance; the fraction n / m follows a linear
+ * schedule. They are the k highest and the n - k lowest. With the advantages A in descending order:
  *
  * <pre>k = argmax Var(A_1, …, A_k, A_(m-n+k+1), …, A_m)</pre>
  *
- * <p>Paper: D³S (arXiv:2509.22115), the sample level. Advantages are those of {@code group-mean} by its defaults; which
- * of equal ones are taken is drawn. What its shares are isn't published; ours are a guess.
+ * <p>Paper: the sample-level selection of D³S (arXiv:2509.22115). Advantages come from {@code group-mean} with its
+ * defaults, and ties are broken at random. The paper's fractions are unpublished, so the defaults are a guess.
  */
 @Doc("Trains on the subset of the batch that maximizes advantage variance. Its size follows a schedule (D3S).")
 public record AdvantageVariance(
@@ -34,7 +33,7 @@ public record AdvantageVariance(
         implements Selector {
     private static final GroupMean ADVANTAGE = new GroupMean(GroupMean.Deviation.SAMPLE, 1e-4);
 
-    /** Checks the shares. */
+    /** Validates the fractions. */
     public AdvantageVariance {
         Check.that(firstShare > 0 && firstShare <= 1, "first-share", firstShare, "must be in (0, 1]");
         Check.that(lastShare > 0 && lastShare <= 1, "last-share", lastShare, "must be in (0, 1]");
@@ -72,10 +71,9 @@ public record AdvantageVariance(
     }
 
     /**
-     * How many of the highest to take, so that they and the lowest, together so many as are wanted, vary the most; the
-     * fewest of equal choices.
+     * Returns the smallest k that maximizes the variance of the k highest and {@code wanted - k} lowest values.
      *
-     * @param sorted falling
+     * @param sorted in descending order
      */
     static int highest(double[] sorted, int wanted) {
         double sum = 0;

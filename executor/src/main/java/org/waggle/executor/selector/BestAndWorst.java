@@ -11,9 +11,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.GroupSelector;
 
 /**
- * A pair from each group for objectives that compare: the completion with the highest reward, and the one with the
- * lowest; the first of equals. None where the two are too close. Paper: the pairing of iterative DPO, as in
- * Self-Rewarding Language Models (arXiv:2401.10020, section 2.4), which skips pairs of equal reward.
+ * Pairs each group's highest- and lowest-reward completions for pairwise losses; the first wins ties. Skips groups
+ * whose margin is too small. Paper: the pairing of iterative DPO, as in Self-Rewarding Language Models
+ * (arXiv:2401.10020, section 2.4), which skips pairs of equal reward.
  */
 @Doc("Pairs each group's best and worst completion, for pairwise losses such as online DPO.")
 public record BestAndWorst(

@@ -12,9 +12,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.GroupSelector;
 
 /**
- * The completion with the highest reward of each group, the first of equals; none if even the best is below a minimum.
- * Paper: RAFT (arXiv:2304.06767), ranking within each prompt. We differ in the minimum: the paper trains on the best
- * however bad it is.
+ * Selects each group's highest-reward completion, unless it scores below a minimum; the first wins ties. Paper: RAFT
+ * (arXiv:2304.06767), with ranking per prompt. The paper has no minimum.
  */
 @Doc("Trains on each group's highest-reward completion; the first wins ties (RAFT).")
 public record BestOfGroup(

@@ -15,8 +15,8 @@ import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
 /**
- * What another selector picks, each item's loss multiplied by what a channel says of its completions, on average where
- * it has several. Paper: the difficulty weight of GUI-G1 (arXiv:2505.15810), a number that each problem brings.
+ * Wraps a selector and weights each item's loss by a reward channel, averaged over the item's completions. Paper: the
+ * per-problem difficulty weight of GUI-G1 (arXiv:2505.15810).
  */
 @Doc("Wraps a selector and weights each completion's loss by a reward channel, such as difficulty.")
 public record ChannelWeight(

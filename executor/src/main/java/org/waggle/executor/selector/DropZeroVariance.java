@@ -7,9 +7,9 @@ import org.waggle.common.data.Pick;
 import org.waggle.common.spi.GroupSelector;
 
 /**
- * Every completion of the groups whose rewards differ; the others have advantage 0 and only dilute the mean. Paper: the
- * filter of dynamic sampling in DAPO (arXiv:2503.14476, section 3.2); the allocator {@code dynamic-sampling} draws
- * further problems in place of the dropped ones.
+ * Drops groups whose rewards are all equal, since they have advantage 0 and only dilute the mean. Paper: the dynamic
+ * sampling filter of DAPO (arXiv:2503.14476, section 3.2). The allocator {@code dynamic-sampling} samples more problems
+ * to replace them.
  */
 @Doc("Drops groups whose rewards are all equal and trains on the rest.")
 public record DropZeroVariance() implements GroupSelector {

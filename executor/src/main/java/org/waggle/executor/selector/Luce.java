@@ -12,12 +12,12 @@ import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
 /**
- * One completion of each group, as somebody picks it who prefers by reward, but not always:
+ * Samples one completion per group from a softmax over the rewards, which models a noisy human choice:
  *
  * <pre>P(i) = exp(r_i / temperature) / Σ_j exp(r_j / temperature)</pre>
  *
- * Paper: the curation of "Self-Consuming Generative Models with Curated Data Provably Optimize Human Preferences"
- * (arXiv:2407.09499), Luce's choice among K; of K = 1 the policy learns what it does already.
+ * Paper: the curation step of "Self-Consuming Generative Models with Curated Data Provably Optimize Human Preferences"
+ * (arXiv:2407.09499), Luce's choice among K samples. With K = 1 the policy trains on its own unfiltered output.
  */
 @Doc("Samples one completion per group from a softmax over rewards (Luce's choice rule).")
 public record Luce(

@@ -12,14 +12,14 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.GroupSelector;
 
 /**
- * The m completions of each group whose rewards vary the most. They are the k with the highest and the m - k with the
- * lowest rewards, for one k; with rewards r sorted, of n completions:
+ * Selects the m completions of each group with the largest reward variance. They are the k highest and the m - k lowest
+ * rewards, for some k. With the n rewards r sorted in descending order:
  *
  * <pre>k = argmax Var(r_1, …, r_k, r_(n-m+k+1), …, r_n)</pre>
  *
- * <p>Of rewards 0 and 1 that is half of each kind, filled up from the other where one is short. Papers: max-variance
- * down-sampling of PODS (arXiv:2504.13818); Reinforce-Ada (arXiv:2510.04996) keeps the same number of right and wrong
- * ones. A group of equal rewards has no variance and is left out.
+ * <p>With binary rewards, half are correct and half incorrect; if one kind runs short, the other fills the gap. Papers:
+ * max-variance down-sampling of PODS (arXiv:2504.13818); Reinforce-Ada (arXiv:2510.04996) keeps equal numbers of
+ * correct and incorrect completions. Zero-variance groups are dropped.
  */
 @Doc("Trains on the subset of each group that maximizes reward variance: half correct and half incorrect for"
         + " binary rewards.")
@@ -29,7 +29,7 @@ public record MaxVariance(
     private static final Comparator<SampleSummary> BEST_FIRST =
             Comparator.comparingDouble(SampleSummary::reward).reversed().thenComparingInt(SampleSummary::sample);
 
-    /** Checks the number. */
+    /** Validates the settings. */
     public MaxVariance {
         Check.that(keep >= 2, "keep", keep, "must be >= 2: a single reward has no variance");
     }
@@ -49,7 +49,7 @@ public record MaxVariance(
                 .toList();
     }
 
-    /** So many of the highest rewards, and the lowest for the rest. */
+    /** Returns the first {@code highest} completions, filled up to {@code keep} with the lowest-reward ones. */
     private List<SampleSummary> ends(List<SampleSummary> sorted, int highest) {
         int skipped = sorted.size() - Math.min(keep, sorted.size());
         return IntStream.range(0, sorted.size())
@@ -58,7 +58,7 @@ public record MaxVariance(
                 .toList();
     }
 
-    /** m² times the variance, exact for whole rewards, so that equal ones compare as equal. */
+    /** Returns m² times the variance. It is exact for integer rewards, so ties compare as equal. */
     private static double spread(List<SampleSummary> best) {
         double lowest = best.get(best.size() - 1).reward();
         double sum = 0;

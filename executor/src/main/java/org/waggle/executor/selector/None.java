@@ -6,7 +6,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Pick;
 import org.waggle.common.spi.GroupSelector;
 
-/** No completion: the phase only draws and judges. */
+/** Selects no completions, so the phase only samples and scores. */
 @Doc("Selects nothing, for phases that only collect rollouts.")
 public record None() implements GroupSelector {
     @Override

@@ -14,8 +14,8 @@ import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Completions of each group, drawn with replacement, mostly those that a reward model judges most surely: the extremes.
- * Of N completions, ranked by reward, one is drawn with the probability
+ * Resamples each group with replacement, favouring the extreme rewards, where a reward model is most reliable. Each of
+ * N completions, ranked by reward, is sampled with probability
  *
  * <pre>
  * best-and-random  1/2 for the best, 1 / (2 (N - 1)) for each other
@@ -23,11 +23,11 @@ import org.waggle.common.spi.StepContext;
  * power            ∝ |r - mean r|^power
  * </pre>
  *
- * <p>Equal rewards share what their ranks get, so that a group of equal rewards is drawn from evenly. What is drawn
- * twice is trained on twice. Advantages are those within the whole group.
+ * <p>Ties share the probability of their ranks, so a zero-variance group is sampled uniformly. A completion sampled
+ * twice is trained on twice. Advantages are computed over the whole group.
  *
- * <p>Paper: PF-PPO (arXiv:2409.06957). Its powers are of r itself, normalised; a judge's scores of a problem mean
- * something only beside each other, so we take their mean as 0.
+ * <p>Paper: PF-PPO (arXiv:2409.06957). It takes powers of the normalised r itself. We subtract the group mean, because
+ * a reward model's scores are only meaningful relative to others for the same problem.
  */
 @Doc("Resamples each group with replacement, favouring extreme rewards, where reward models are most"
         + " reliable (PF-PPO).")
@@ -42,17 +42,17 @@ public record PolicyFiltration(
         @Default("2") @Doc("Exponent of the distance from the mean reward in the power filter, > 0.")
         double power)
         implements Selector {
-    /** Which completions are likely. */
+    /** The resampling strategy. */
     public enum Filter {
-        /** The best as often as all others together. */
+        /** Samples the best completion as often as all others together. */
         BEST_AND_RANDOM,
-        /** The best and the worst. */
+        /** Samples only the best and the worst completion. */
         BEST_AND_WORST,
-        /** Those far from the mean. */
+        /** Favours rewards far from the mean. */
         POWER
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public PolicyFiltration {
         Check.that(draws >= 1, "draws", draws, "must be >= 1");
         Check.that(power > 0 && Double.isFinite(power), "power", power, "must be > 0");
@@ -75,7 +75,7 @@ public record PolicyFiltration(
                 .toList();
     }
 
-    /** What the probability of each completion is in proportion to, [completions]. */
+    /** Returns the unnormalized sampling probabilities, [completions]. */
     public double[] weights(double[] rewards) {
         if (Arrays.stream(rewards).distinct().count() == 1) {
             return Arrays.stream(rewards).map(reward -> 1).toArray();
@@ -87,14 +87,14 @@ public record PolicyFiltration(
         double mean = Arrays.stream(rewards).average().orElseThrow();
         double[] distances =
                 Arrays.stream(rewards).map(reward -> Math.abs(reward - mean)).toArray();
-        // In units of the furthest, so that no power overflows.
+        // Divide by the largest distance so that the power cannot overflow.
         double furthest = Arrays.stream(distances).max().orElseThrow();
         return Arrays.stream(distances)
                 .map(distance -> Math.pow(distance / furthest, power))
                 .toArray();
     }
 
-    /** Those with equal rewards get the mean weight of the ranks that they have together. */
+    /** Returns weights by rank. Tied completions get the mean weight of the ranks they span. */
     private double[] byRank(double[] rewards) {
         return Arrays.stream(rewards)
                 .map(reward -> {
@@ -112,7 +112,7 @@ public record PolicyFiltration(
                 .toArray();
     }
 
-    /** Twice the probability of a rank, from 0. */
+    /** Returns twice the probability of a zero-based rank. */
     private double ofRank(long rank, int size) {
         if (rank == 0) {
             return 1;

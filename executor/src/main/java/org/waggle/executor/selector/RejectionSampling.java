@@ -15,17 +15,18 @@ import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.StepContext;
 
 /**
- * Pairs of completions that are distributed as the best policy would write them which stays near the one that wrote
- * them, π:
+ * Builds preference pairs from completions distributed as the KL-regularized optimal policy, where π is the sampling
+ * policy:
  *
  * <pre>π*(y) ∝ π(y) exp(r(y) / beta)</pre>
  *
- * <p>Of a group's completions each is accepted with probability exp((r - highest r of those left) / beta), pass after
- * pass, until there are enough or none is left. Those accepted are dealt into pairs by chance, the better one first;
- * equal rewards prefer nothing and make no pair.
+ * <p>Each completion of a group is accepted with probability exp((r - highest remaining r) / beta), in repeated passes,
+ * until enough are accepted or none remain. Accepted completions are paired at random, the better one first. Tied pairs
+ * are dropped.
  *
- * <p>Paper: RSO (arXiv:2309.06657, algorithm 1 and first-round ranking). There equal texts count once, which on short
- * answers would forget how likely each is; here each completion counts. A beta near 0 takes the best, a large one any.
+ * <p>Paper: RSO (arXiv:2309.06657, algorithm 1 and first-round ranking). The paper deduplicates texts; we do not,
+ * because that would discard the frequencies of short answers. A beta near 0 accepts only the best completions, and a
+ * large one accepts any.
  */
 @Doc("Builds preference pairs by statistical rejection sampling from the KL-regularized optimal policy (RSO).")
 public record RejectionSampling(
@@ -36,7 +37,7 @@ public record RejectionSampling(
         @Default("8") @Doc("Completions to accept per group, >= 2. Every two form a pair.")
         int keep)
         implements Selector {
-    /** Checks every range. */
+    /** Validates the settings. */
     public RejectionSampling {
         Check.that(beta > 0 && Double.isFinite(beta), "beta", beta, "must be > 0");
         Check.that(keep >= 2, "keep", keep, "must be >= 2");
@@ -56,7 +57,7 @@ public record RejectionSampling(
 
     private List<Pick> pairs(GroupSummary group, Seed seed) {
         List<SampleSummary> dealt = new ArrayList<>(accepted(group.samples(), seed.at("accept")));
-        // The first passes accept the best, so neighbours aren't there by chance.
+        // Shuffle: early passes accept the best completions, so the order is not random.
         dealt.sort(Comparator.comparingLong(
                 sample -> seed.at("deal").at(sample.sample()).bits()));
         return IntStream.range(0, dealt.size() / 2)
@@ -73,7 +74,7 @@ public record RejectionSampling(
                 .toArray();
     }
 
-    /** Those that are accepted, in the order in which they are; fewer than wanted only if there are no more. */
+    /** Returns the accepted completions in order of acceptance: {@code keep} of them, or all if there are fewer. */
     List<SampleSummary> accepted(List<SampleSummary> samples, Seed seed) {
         List<SampleSummary> left = new ArrayList<>(samples);
         List<SampleSummary> accepted = new ArrayList<>();

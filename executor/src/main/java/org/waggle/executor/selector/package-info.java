@@ -1,4 +1,4 @@
-/** Built-in rules for which completions are trained on. */
+/** Built-in selectors, which choose the completions to train on. */
 @NullMarked
 package org.waggle.executor.selector;
 

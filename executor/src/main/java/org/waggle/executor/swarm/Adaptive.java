@@ -7,13 +7,13 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Draw;
 
 /**
- * As {@link Uniform}, with a share of external groups that follows how much they help; SAPO leaves that to future work
- * (arXiv:2509.08721, §7). A round's groups, own and external together, stay as many as the phase has problems.
+ * Like {@link Uniform}, but adapts the number of external groups to how much they help, which SAPO leaves to future
+ * work (arXiv:2509.08721, §7). A round's local and external groups always add up to the phase's {@code problems}.
  *
- * <p>Whether they help is tried in three windows of rounds: with the share as it is, with a group more or less, and as
- * before again. What counts is by how much the mean reward of the node's own completions grew from the first half of a
- * window to the second, a number that selection can't inflate. The share moves where the trial grew more than the mean
- * of its neighbours, between which a learning curve that flattens cancels out; else the other direction is tried next.
+ * <p>Each trial spans three windows of rounds: the current number, one group more or fewer, and the current number
+ * again. A window is measured by the growth in mean reward of the node's own completions from its first half to its
+ * second, which selection cannot inflate. The change is kept if the middle window grew more than the mean of the other
+ * two, a baseline that cancels out a flattening learning curve. Otherwise the opposite direction is tried next.
  */
 @Doc("Like uniform, but tunes the number of external groups: tries one more or fewer for a window, and keeps"
         + " the change if the node's own mean reward grows faster than in the adjacent windows. Local and"
@@ -24,7 +24,7 @@ public record Adaptive(
         @Doc("Minimum local groups per round, >= 1.") int leastLocal) implements Draw {
     private static final int CYCLE = 3;
 
-    /** Checks both. */
+    /** Validates the settings. */
     public Adaptive {
         Check.that(window >= 2, "window", window, "must be >= 2: two halves are compared");
         Check.that(leastLocal >= 1, "least-local", leastLocal, "must be >= 1");
@@ -50,7 +50,7 @@ public record Adaptive(
         return new Shares(recipe.local() - now, now);
     }
 
-    /** A group more or less; in the other direction at the end of what there is. */
+    /** Returns the number of external groups to try: one step in {@code direction}, reversed at a limit. */
     private static int tried(int external, int direction, int most) {
         int next = external + direction;
         return next < 0 || next > most ? Math.max(0, Math.min(most, external - direction)) : next;

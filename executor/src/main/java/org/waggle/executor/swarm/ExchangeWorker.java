@@ -25,15 +25,15 @@ import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * What one node takes of the groups that it is offered, looked at one by one until it has enough. Rewards of the sender
- * don't count: there are none.
+ * Examines the groups offered to a swarm node one by one, until it has selected enough. The node scores them itself;
+ * senders share no rewards.
  *
- * @param judge the node's own rewards
- * @param draw which groups are taken
+ * @param judge scores groups with the node's own rewards
+ * @param draw the rule that selects groups
  * @param external number of groups wanted
- * @param settings how the node samples
- * @param lengthFactor longest external completion, as a multiple of their {@code maxTokens}
- * @param first name of the first external group; the others count on from its ordinal
+ * @param settings the node's sampling settings
+ * @param lengthFactor maximum length of an external completion, as a multiple of the node's {@code maxTokens}
+ * @param first id of the first external group; the others get the following ordinals
  */
 public record ExchangeWorker(
         ScoreWorker judge,
@@ -44,17 +44,17 @@ public record ExchangeWorker(
         GroupId first)
         implements Serializable {
     /**
-     * What came of it.
+     * The result of examining the offered groups.
      *
-     * @param taken groups to train on, judged; what the node's policy says of them isn't known yet
-     * @param places places of those among what was looked at
-     * @param examined number of groups looked at
-     * @param rejected those of them that can't be trained on, by their place
+     * @param taken scored groups to train on, still without the node's log-probabilities
+     * @param places their indices among the offers
+     * @param examined number of groups examined
+     * @param rejected why each unusable group was rejected, by index
      */
     public record Examined(
             List<ScoredGroup> taken, List<Integer> places, int examined, SortedMap<Integer, Rejection> rejected) {}
 
-    /** Looks at offers, in their order. */
+    /** Scores the offered groups in order and selects those to train on. */
     public Examined examine(ModelSpec model, List<SharedGroup> offers) {
         Prompts prompts = TokenizerCache.prompts(model);
         ReceivedGroup arriving = new ReceivedGroup(model, settings, lengthFactor);
@@ -74,7 +74,10 @@ public record ExchangeWorker(
         return new Examined(taken, places(taken), examined, rejected);
     }
 
-    /** A reward that fails on what a stranger says must not end the run, whatever is done about own completions. */
+    /**
+     * Scores a group. A reward that fails on a peer's text rejects the group rather than ending the run, however local
+     * failures are handled.
+     */
     private ScoredGroup judged(Group group) throws RejectedException {
         try {
             return judge.score(group);

@@ -6,22 +6,20 @@ import org.waggle.common.failure.RunException;
 import org.waggle.executor.gradient.BehaviourPolicy;
 
 /**
- * How completions that another policy drew count, as the recipe says. One that the node drew itself has no sender, and
- * counts as it is.
- *
- * @param offPolicy what is done about it
+ * Applies the recipe's off-policy correction to completions sampled by another policy. The node's own completions have
+ * no sender and are not corrected.
  */
 public record External(OffPolicy offPolicy) implements BehaviourPolicy {
-    /** Where {@link Completion#extra} says who drew an external completion. */
+    /** Key in {@link Completion#extra} for the sender of an external completion. */
     public static final String SENDER = "sender";
 
-    /** Where it says in which step of the sender's run. */
+    /** Key for the step of the sender's run in which it was sampled. */
     public static final String ROUND = "sender_round";
 
-    /** Where it says the summed log-probability under the sender's policy, if that was published. */
+    /** Key for the summed log-probability under the sender's policy, if published. */
     public static final String LOGP = "sender_logp";
 
-    /** Whether another policy drew a completion. */
+    /** Returns whether another policy sampled the completion. */
     public static boolean is(Completion completion) {
         return completion.extra().containsKey(SENDER);
     }

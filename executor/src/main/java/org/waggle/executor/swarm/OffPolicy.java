@@ -5,33 +5,33 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
 /**
- * What is done about external completions being drawn by another policy than the one that learns from them.
+ * An off-policy correction for completions sampled by another node.
  *
- * <p>SAPO (arXiv:2509.08721) does nothing: its code takes the ratio as 1. With the ratio of a whole completion
+ * <p>SAPO (arXiv:2509.08721) applies none: its code uses a ratio of 1. Given the sequence-level importance ratio
  *
  * <pre>
  * ρ = exp(receiver's summed logp - sender's summed logp)
  * </pre>
  *
- * <p>a completion's loss may be multiplied by a weight of ρ, where the sender published its sum.
+ * <p>a completion's loss can be weighted by a function of ρ, if the sender published its sum.
  */
 public sealed interface OffPolicy extends Component {
-    /** Whether the loss compares with what the receiver's policy said at arrival; else every ratio is 1. */
+    /** Returns whether the old log-probabilities are the receiver's on arrival. Otherwise every ratio is 1. */
     default boolean comparesWithArrival() {
         return true;
     }
 
-    /** Whether the sender's sum is needed. */
+    /** Returns whether the sender's summed log-probability is required. */
     default boolean needsSender() {
         return false;
     }
 
-    /** What the loss of a completion is multiplied by. */
+    /** Returns the loss weight of a completion with the given importance ratio. */
     default double weight(double ratio) {
         return 1;
     }
 
-    /** Nothing is done. */
+    /** Applies no correction. */
     @Doc("No correction: external tokens are treated as on-policy (ratio 1) in every update.")
     record None() implements OffPolicy {
         @Override
@@ -40,12 +40,12 @@ public sealed interface OffPolicy extends Component {
         }
     }
 
-    /** Ratios against the receiver at arrival. */
+    /** Computes ratios against the receiver's log-probabilities on arrival. */
     @Doc("Computes importance ratios against the receiver's log-probabilities on arrival. Equals none with one"
             + " update per round.")
     record Clipped() implements OffPolicy {}
 
-    /** Truncated importance sampling by completion. */
+    /** Sequence-level truncated importance sampling. */
     @Doc("Like clipped, and weights each completion's loss by the capped receiver-to-sender probability ratio."
             + " The sender must set publish-logp.")
     record Truncated(
@@ -67,7 +67,7 @@ public sealed interface OffPolicy extends Component {
         }
     }
 
-    /** Masked importance sampling by completion. */
+    /** Sequence-level masked importance sampling. */
     @Doc("Like clipped, but masks completions whose receiver-to-sender probability ratio is out of range. The"
             + " sender must set publish-logp.")
     record Masked(

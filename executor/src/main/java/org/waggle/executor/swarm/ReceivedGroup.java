@@ -23,16 +23,15 @@ import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * Makes a shared group one of the receiver's: its text in the receiver's tokens. An end of sequence that the sender
- * drew is kept, as the receiver's own. What the receiver's policy says of the tokens isn't known yet:
- * {@link ExternalScoring}.
+ * Tokenizes a shared group with the receiver's tokenizer. A completion that ended with the sender's EOS token ends with
+ * the receiver's. {@link ExternalScoring} adds the log-probabilities later.
  *
  * @param model the receiver
- * @param settings how the receiver samples: they bound how long a completion may be
- * @param lengthFactor longest external completion, as a multiple of their {@code maxTokens}
+ * @param settings the receiver's sampling settings, which limit the completion length
+ * @param lengthFactor maximum length of an external completion, as a multiple of the receiver's {@code maxTokens}
  */
 record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFactor) {
-    /** The group with the receiver's tokens; of its completions nothing is known but the text. */
+    /** Returns the tokenized group, with NaN for log-probabilities and entropies. */
     Group group(Prompts prompts, GroupId id, SharedGroup shared) throws RejectedException {
         RejectedException.unless(!shared.completions().isEmpty(), Rejection.EMPTY, "no completion");
         int[] prompt = prompt(prompts, shared);
@@ -74,7 +73,9 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
                 origin(group, shared));
     }
 
-    /** Only text that comes back as it was: a tokenizer may take parts of it for special tokens. */
+    /**
+     * Tokenizes a completion. Rejects text that does not round-trip, since parts of it may be read as special tokens.
+     */
     private static int[] tokens(Tokenizer tokenizer, SharedCompletion shared) throws RejectedException {
         int[] said = encoded(tokenizer, shared.text());
         RejectedException.unless(

@@ -8,9 +8,8 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.spi.Draw;
 
 /**
- * The rule of genrl v0.1.4, the code released with SAPO: the groups with the largest sum of rewards, those with none
- * left out. Unlike there, the cut is made on the sorted list, ties keep the seeded order, and if no group has a reward
- * none is taken.
+ * Selects the groups with the largest nonzero total reward, as in genrl v0.1.4, the code released with SAPO. Unlike
+ * genrl, it truncates the sorted list, keeps ties in the seeded order, and selects nothing if every total is 0.
  */
 @Doc("Selects the groups with the highest nonzero total reward, as in SAPO's released code. Examines all"
         + " groups, ignoring limit.")

@@ -6,8 +6,7 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.spi.Draw;
 
 /**
- * SAPO's experiment (arXiv:2509.08721, §5): groups without advantage are discarded, and the rest is drawn from
- * uniformly.
+ * Discards zero-variance groups and samples uniformly from the rest, as in SAPO's experiment (arXiv:2509.08721, §5).
  */
 @Doc("Samples uniformly from the groups with nonzero variance under the receiver's rewards, as in the SAPO" + " paper.")
 public record Uniform() implements Draw {

@@ -5,7 +5,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.spi.Draw;
 
-/** The rule of SAPO's open demonstration (arXiv:2509.08721, §6): uniformly of all groups. */
+/** Samples uniformly from all groups, as in SAPO's public demo (arXiv:2509.08721, §6). */
 @Doc("Samples uniformly from all groups, including those with zero variance, as in SAPO's public demo.")
 public record UniformUnfiltered() implements Draw {
     @Override

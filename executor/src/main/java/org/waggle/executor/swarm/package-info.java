@@ -1,4 +1,4 @@
-/** What a node makes of the groups that others share: judged by its own rewards, seen by its own policy. */
+/** Selects groups shared by other swarm nodes, and rescores them with the receiver's rewards and policy. */
 @NullMarked
 package org.waggle.executor.swarm;
 

@@ -16,11 +16,10 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 
 /**
- * Sums of two whole numbers: {@code 47+35=} wants {@code 82}. Uniform over all pairs of operands within the bounds.
+ * Integer addition: the answer to {@code 47+35=} is {@code 82}. Operand pairs are uniform within the bounds.
  *
- * <p>The held-out problems are the first places of a fixed permutation of all pairs. Training problems are drawn
- * independently, so they may repeat; a pair that is held out, in this order of its operands or in the other, is drawn
- * again.
+ * <p>The held-out problems are the first entries of a fixed permutation of all pairs. Training problems are sampled
+ * independently, so they may repeat. A pair that is held out, in either operand order, is resampled.
  */
 @Doc("Synthetic integer addition, such as 47+35=. Training problems may repeat but never overlap the"
         + " held-out set.")
@@ -99,7 +98,7 @@ public record Addition(
         return true;
     }
 
-    /** The right sum or a wrong one, as often as each other. */
+    /** Returns the correct sum or an incorrect one, with equal probability. */
     @Override
     public LabelledReply labelledReply(Problem problem, Seed seed) {
         Preference pair = preference(problem, seed);
@@ -113,13 +112,13 @@ public record Addition(
         return true;
     }
 
-    /** The sum is better than a number that differs in one digit. */
+    /** Returns a pair that prefers the sum to a number that differs in one digit. */
     @Override
     public Preference preference(Problem problem, Seed seed) {
         return new Preference(problem.answer(), wrong(problem, seed));
     }
 
-    /** Makes the question again from its id. A pair whose mirror image is held out is, too. */
+    /** Verifies a problem by regenerating it from its id. Rejects pairs that are held out in either operand order. */
     @Override
     public Verdict verdict(Problem problem) {
         Matcher operands = ID.matcher(problem.id());

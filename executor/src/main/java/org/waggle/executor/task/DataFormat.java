@@ -3,24 +3,24 @@ package org.waggle.executor.task;
 import java.util.List;
 import java.util.Locale;
 
-/** How files of a dataset are written. */
+/** The file format of a dataset. */
 public enum DataFormat {
-    /** One JSON object a line. */
+    /** One JSON object per line. */
     JSONL,
-    /** Columns in Parquet. */
+    /** Apache Parquet. */
     PARQUET,
-    /** Comma- or tab-separated values below a line of column names. */
+    /** Comma- or tab-separated values with a header row. */
     CSV,
     /** Arrow IPC, as save_to_disk of Hugging Face datasets writes it. */
     ARROW,
-    /** One text a line, as column {@code text}. */
+    /** One document per line, read as the column {@code text}. */
     TEXT,
     /** A folder of images, with prompts from its metadata, caption files or subfolders. */
     IMAGES;
 
     private static final List<String> COMPRESSIONS = List.of("", ".gz", ".bz2", ".zst", ".lz4", ".snappy", ".deflate");
 
-    /** How names of such files end, before what a compression adds. */
+    /** Returns the format's file extensions, without compression suffixes. */
     public List<String> endings() {
         return switch (this) {
             case JSONL -> List.of(".jsonl", ".ndjson", ".json");
@@ -28,7 +28,7 @@ public enum DataFormat {
             case CSV -> List.of(".csv", ".tsv");
             case ARROW -> List.of(".arrow");
             case TEXT -> List.of(".txt", ".text");
-            // Phones write the last three. They cannot be decoded, and count as images so that a run says so.
+            // The last three are phone formats. They cannot be decoded, but are listed so a run reports them.
             case IMAGES ->
                 List.of(
                         ".png", ".apng", ".jpg", ".jpeg", ".jpe", ".jfif", ".webp", ".gif", ".bmp", ".tif", ".tiff",
@@ -36,7 +36,7 @@ public enum DataFormat {
         };
     }
 
-    /** Whether a file's name is that of such a file, compressed or not. */
+    /** Returns whether a file name has one of the format's extensions, with or without a compression suffix. */
     public boolean fits(String name) {
         String small = name.toLowerCase(Locale.ROOT);
         return endings().stream()

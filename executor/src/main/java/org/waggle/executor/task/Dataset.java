@@ -43,7 +43,7 @@ public record Dataset(
         @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
         Preprocessing preprocessing)
         implements RowTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Dataset {
         Check.that(!path.isBlank(), "path", "''", "must name files");
         columns = RowTask.completed(columns);
@@ -51,7 +51,7 @@ public record Dataset(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
-    /** Problems from files that aren't decontaminated. */
+    /** Creates a dataset without decontamination. */
     public Dataset(
             String path,
             DataFormat format,
@@ -64,7 +64,7 @@ public record Dataset(
         this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
     }
 
-    /** Rows with the standard preprocessing and no truncation. */
+    /** Creates a dataset with standard preprocessing and no truncation. */
     public Dataset(
             String path,
             DataFormat format,

@@ -7,13 +7,13 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Resource;
 
-/** Whether training problems are dropped that give held-out questions away. */
+/** A rule for dropping training problems that leak held-out prompts. */
 public sealed interface Decontamination extends Component {
-    /** All stay, but for those whose question is held out word for word. */
+    /** Drops only problems whose prompt exactly matches a held-out prompt. */
     @Doc("Drops only training examples whose prompt exactly matches a held-out prompt.")
     record None() implements Decontamination {}
 
-    /** Those are dropped that cover much of a held-out question by shared n-grams (TÜLU 3, arXiv:2411.15124). */
+    /** Drops problems whose n-grams cover too much of a held-out prompt (TÜLU 3, arXiv:2411.15124). */
     @Doc("Drops training examples whose prompt and completions share too many n-grams with a held-out prompt. A"
             + " held-out prompt shorter than n must match a whole training prompt.")
     record NGrams(

@@ -4,15 +4,15 @@ import java.util.Set;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 
-/** A task that makes its problems of another's, which may be rows that are still to be read. */
+/** A task that derives its problems from a wrapped task, whose rows may not have been read yet. */
 public interface DerivedTask extends Task {
-    /** The other task. */
+    /** Returns the wrapped task. */
     Task task();
 
-    /** What it makes its problems of. */
+    /** Returns the kind of training data that the wrapped task must provide. */
     TrainingSignal signal();
 
-    /** Names of further columns that it can't do without. */
+    /** Returns the names of additional required columns. */
     default Set<String> columns() {
         return Set.of();
     }
@@ -22,15 +22,15 @@ public interface DerivedTask extends Task {
         return false;
     }
 
-    /** This one over another than it has. */
+    /** Returns a copy that wraps {@code other} instead. */
     DerivedTask over(Task other);
 
-    /** The task at the bottom, whose problems are nobody else's. */
+    /** Returns the innermost task, which wraps no other. */
     static Task source(Task task) {
         return task instanceof DerivedTask derived ? source(derived.task()) : task;
     }
 
-    /** The task with another at the bottom. */
+    /** Returns {@code task} with its innermost task replaced by {@code source}. */
     static Task withSource(Task task, Task source) {
         return task instanceof DerivedTask derived ? derived.over(withSource(derived.task(), source)) : source;
     }

@@ -18,12 +18,12 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.composer.DirectionalSum;
 
 /**
- * Another task's problems, each with a direction between two rewards: at an angle θ the first counts cos θ and the
- * second sin θ. The prompt says so, in hundredths, and the composer {@code directional} weighs by it; so one policy
- * learns every trade-off, and whoever asks it chooses.
+ * Adds a trade-off between two rewards to each problem of another task: at angle θ, their weights are cos θ and sin θ.
+ * The prompt states the weights in hundredths, and the {@code directional} composer applies them. One policy thus
+ * learns every trade-off, and the user chooses one at inference time.
  *
- * <p>Paper: Directional Preference Alignment (arXiv:2402.18571), which trains on angles from -45° to 45° and has the
- * direction in the system prompt. Angles are whole degrees, drawn anew for each problem of the other task.
+ * <p>Paper: Directional Preference Alignment (arXiv:2402.18571), which trains on angles from -45° to 45° and puts the
+ * direction in the system prompt. Angles are integer degrees, sampled independently for each problem.
  */
 @Doc("Wraps a task and states weights for two rewards in each prompt, for the directional composer.")
 public record DirectedTask(
@@ -44,7 +44,7 @@ public record DirectedTask(
                 + " + brief*50.")
         String prompt)
         implements DerivedTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public DirectedTask {
         Check.that(
                 !(task instanceof DirectedTask),

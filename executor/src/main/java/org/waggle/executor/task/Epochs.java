@@ -3,13 +3,13 @@ package org.waggle.executor.task;
 import org.waggle.common.data.Seed;
 
 /**
- * The order in which a finite number of problems is gone through, again and again, each time another.
+ * The iteration order of a finite set of problems, reshuffled in every epoch.
  *
  * @param size number of problems, at least 1
- * @param key the orders follow from it
+ * @param key seed of the shuffles
  */
 public record Epochs(long size, Seed key) {
-    /** The problem, from 0 to {@code size} - 1, that comes at an index from 0. */
+    /** Returns the problem number, from 0 to {@code size} - 1, at a zero-based index that counts across epochs. */
     public long place(long index) {
         return new Permutation(size, key.at(index / size)).place(index % size);
     }

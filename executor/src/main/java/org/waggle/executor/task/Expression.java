@@ -5,7 +5,6 @@ import java.util.Optional;
 /**
  * An arithmetic expression.
  *
- * @param text how it is written
  * @param compound true if it needs parentheses as an operand
  * @param value its exact value, empty if it divides by zero
  */

@@ -4,14 +4,13 @@ import java.math.BigInteger;
 import org.waggle.common.data.Seed;
 
 /**
- * All expressions with a given number of operations, numbered without gaps or repeats: number → expression, two numbers
- * never giving the same text.
+ * Enumerates expressions with a given number of operations. The numbering has no gaps, and no two numbers give the same
+ * text.
  *
  * <p>A class of expressions is a tree shape, its operators and the kinds of its leaves. Number = class + classes ×
- * rank; the rank goes through a permutation of the class and becomes the mixed-radix digits of its leaves. Every class
- * has the same number of ranks, as many as the smallest class has members, so the four kinds of leaves are equally
- * frequent although there are a hundred times more fractions than squares. A leaf that is a divisor is never zero; a
- * compound divisor may be.
+ * rank; the rank is permuted within the class and decoded as mixed-radix digits, one per leaf. Every class has as many
+ * ranks as the smallest class has members, so the four kinds of leaves are equally frequent although there are a
+ * hundred times more fractions than squares. A leaf that is a divisor is never zero; a compound divisor may be.
  */
 final class Expressions {
     private static final Operator[] OPERATORS = Operator.values();
@@ -26,12 +25,12 @@ final class Expressions {
         this.shapes = catalan(operations);
     }
 
-    /** How many numbers there are. */
+    /** Returns the number of enumerated expressions. */
     BigInteger count() {
         return classes().multiply(ranks());
     }
 
-    /** The expression of a number from 0 to {@link #count} - 1. */
+    /** Returns the expression with the given number, from 0 to {@link #count} - 1. */
     Expression at(BigInteger number) {
         BigInteger[] rankAndClass = number.divideAndRemainder(classes());
         MembersOfClass members = new MembersOfClass();
@@ -47,7 +46,10 @@ final class Expressions {
                 .multiply(BigInteger.valueOf(KINDS.length).pow(operations + 1));
     }
 
-    /** Members of the smallest class: no fraction, and every leaf but the first a divisor. */
+    /**
+     * Returns the size of the smallest class, which has no fractions and in which every leaf but the first is a
+     * divisor.
+     */
     private BigInteger ranks() {
         return BigInteger.valueOf(LeafKind.INTEGER.count(0))
                 .multiply(BigInteger.valueOf(LeafKind.INTEGER.count(1)).pow(operations));
@@ -57,7 +59,7 @@ final class Expressions {
         return build(operations, digits.next(shapes[operations]), 0, new Source(digits, leaves));
     }
 
-    /** The tree of a shape: the shapes of all trees with more on the right come after those with more on the left. */
+    /** Builds the tree with the given shape index. Shapes are ordered by decreasing size of the left subtree. */
     private Expression build(int size, long shape, int least, Source source) {
         if (size == 0) {
             return source.leaves.leaf(KINDS[source.digits.next(KINDS.length)], least);
@@ -85,7 +87,7 @@ final class Expressions {
         return numbers;
     }
 
-    /** Makes the leaf of a kind whose number is at least {@code least}. */
+    /** Creates a leaf of the given kind whose base or numerator is at least {@code least}. */
     private interface Leaves {
         Expression leaf(LeafKind kind, int least);
     }

@@ -7,9 +7,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Resource;
 
-/** Which problems of a dataset are measured on and never trained on. */
+/** Defines a dataset's held-out split, which is evaluated but never trained on. */
 public sealed interface HeldOut extends Component {
-    /** A share of the problems, chosen by a hash of the question. */
+    /** A fraction of the problems, chosen by prompt hash. */
     @Doc("Holds out a fraction of the examples by prompt hash, so adding data never moves an example between"
             + " splits.")
     record Share(
@@ -21,7 +21,7 @@ public sealed interface HeldOut extends Component {
         }
     }
 
-    /** All problems of further files. */
+    /** A held-out set in separate files. */
     @Doc("Reads the held-out set from separate files with the same format and columns. Overlapping training"
             + " examples are dropped.")
     record Files(
@@ -31,13 +31,13 @@ public sealed interface HeldOut extends Component {
                     + " validation split, else its test split.")
             String path)
             implements HeldOut {
-        /** Checks that a path is there. */
+        /** Checks that the path is not blank. */
         public Files {
             Check.that(!path.isBlank(), "path", "''", "must name files");
         }
     }
 
-    /** All problems of another table. */
+    /** A held-out set in a separate table or query. */
     @Doc("Reads the held-out set from another table or query with the same columns. Overlapping training"
             + " examples are dropped.")
     record Rows(
@@ -47,12 +47,12 @@ public sealed interface HeldOut extends Component {
             @Default("''") @Doc("Spark SQL query; empty if name is set.")
             String sql)
             implements HeldOut {
-        /** Checks that one of them is there. */
+        /** Checks that exactly one of {@code name} and {@code sql} is set. */
         public Rows {
             Table.query(name, sql);
         }
 
-        /** What gives the rows. */
+        /** Returns the SQL query that selects the rows. */
         public String query() {
             return Table.query(name, sql);
         }

@@ -1,6 +1,6 @@
 package org.waggle.executor.task;
 
-/** The one check of problem indices. */
+/** Bounds checking for problem indices. */
 final class Indices {
     private Indices() {}
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.waggle.common.failure.Check;
 
-/** Labels as tables have them: a truth or a number, or a list of them as JSON. */
+/** Parses dataset labels: a boolean, a number, or a JSON list of them. */
 public final class Labels {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -34,10 +34,10 @@ public final class Labels {
     }
 
     /**
-     * The labels of a completion or of its steps.
+     * Parses the label of a completion, or the labels of its steps.
      *
-     * @return each in [0, 1], at least one
-     * @throws org.waggle.common.failure.InvalidValueException if the text has none, or another number
+     * @return at least one label, each in [0, 1]
+     * @throws org.waggle.common.failure.InvalidValueException if a label is missing, malformed or out of range
      */
     public static double[] parse(String text) {
         String said = text.strip().toLowerCase(Locale.ROOT);

@@ -2,7 +2,7 @@ package org.waggle.executor.task;
 
 import java.util.Optional;
 
-/** The numbers that expressions are built of: whole numbers from 0 to 100, their fractions, squares and cubes. */
+/** The operands of expressions: integers from 0 to 100, and their fractions, squares and cubes. */
 enum LeafKind {
     INTEGER,
     FRACTION,
@@ -11,13 +11,13 @@ enum LeafKind {
 
     private static final int LARGEST = 100;
 
-    /** Number of different leaves whose number is at least {@code least}. */
+    /** Returns the number of distinct leaves whose base or numerator is at least {@code least}. */
     int count(int least) {
         int numbers = LARGEST + 1 - least;
         return this == FRACTION ? numbers * LARGEST : numbers;
     }
 
-    /** The leaf of a digit from 0 to {@link #count} - 1; different digits give different texts. */
+    /** Returns the leaf for a digit from 0 to {@link #count} - 1. Different digits give different texts. */
     Expression leaf(int digit, int least) {
         int numbers = LARGEST + 1 - least;
         int number = least + digit % numbers;

@@ -8,17 +8,16 @@ package org.waggle.executor.task;
  * @param maxSum largest sum
  */
 record OperandPairs(long min, long max, long maxSum) {
-    /** Number of pairs. */
     long count() {
         return before(largestSum() + 1);
     }
 
-    /** Whether operands are a pair. */
+    /** Returns whether the operands and their sum are within bounds. */
     boolean includes(long left, long right) {
         return Math.min(left, right) >= min && Math.max(left, right) <= max && left + right <= maxSum;
     }
 
-    /** The number of a pair. */
+    /** Returns the index of a pair. */
     long pair(long left, long right) {
         long sum = left + right - 2 * min;
         return before(sum) + left - min - smallestLeft(sum);
@@ -33,13 +32,13 @@ record OperandPairs(long min, long max, long maxSum) {
         return min + sum(pair) - (left(pair) - min);
     }
 
-    /** The pair with its operands exchanged. */
+    /** Returns the index of the pair with swapped operands. */
     long mirrored(long pair) {
         long sum = sum(pair);
         return before(sum) + right(pair) - min - smallestLeft(sum);
     }
 
-    /** Sums, here and below, are those of the operands less {@code min} each. */
+    /** Returns the largest sum. Here and below, {@code min} is subtracted from each operand before summing. */
     private long largestSum() {
         return Math.min(maxSum - 2 * min, 2 * span());
     }
@@ -52,7 +51,7 @@ record OperandPairs(long min, long max, long maxSum) {
         return Math.max(0, sum - span());
     }
 
-    /** The sum of a pair, by bisection. */
+    /** Finds the sum of a pair by binary search. */
     private long sum(long pair) {
         long low = 0;
         long high = largestSum();
@@ -68,7 +67,8 @@ record OperandPairs(long min, long max, long maxSum) {
     }
 
     /**
-     * Number of pairs with a smaller sum: a triangle, and beyond the span the square less the triangle that is left.
+     * Counts the pairs with a smaller sum. They form a triangle in the operand grid or, beyond the span, the grid minus
+     * a triangle.
      */
     private long before(long sum) {
         long side = span() + 1;

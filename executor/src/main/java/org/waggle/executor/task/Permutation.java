@@ -4,11 +4,12 @@ import java.math.BigInteger;
 import org.waggle.common.data.Seed;
 
 /**
- * A keyed permutation of 0 … size - 1 for any size: index → place without a table, and back.
+ * A keyed, invertible permutation of 0 … size - 1 for any size, without a lookup table. {@code place} applies it and
+ * {@code index} inverts it.
  *
- * <p>A balanced Feistel network (Luby and Rackoff, SIAM J. Comput. 17, 1988) permutes the next even power of two; a
- * value that falls outside is put through again until it falls inside ("cycle walking", Black and Rogaway, CT-RSA
- * 2002), which needs fewer than four tries on average.
+ * <p>A balanced Feistel network (Luby and Rackoff, SIAM J. Comput. 17, 1988) permutes the next even power of two. An
+ * out-of-range value is permuted again until it is in range ("cycle walking", Black and Rogaway, CT-RSA 2002), which
+ * needs fewer than four tries on average.
  */
 final class Permutation {
     private static final int ROUNDS = 6;
@@ -18,7 +19,7 @@ final class Permutation {
     private final int halfBits;
     private final BigInteger halfMask;
 
-    /** The permutation of a key; {@code size} is at least 1. */
+    /** Creates the permutation for a key; {@code size} must be at least 1. */
     Permutation(BigInteger size, Seed key) {
         this.size = size;
         this.key = key;
@@ -76,7 +77,7 @@ final class Permutation {
         return left.shiftLeft(halfBits).or(right);
     }
 
-    /** A half's worth of bits that depend on the round and on every bit of the other half. */
+    /** The Feistel round function: hashes the round and all bits of {@code half} to {@code halfBits} bits. */
     private BigInteger scramble(int round, BigInteger half) {
         Seed seed = key.at(round);
         for (int bit = 0; bit < halfBits; bit += Long.SIZE) {

@@ -12,7 +12,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** What a phase learns of the samples that came before it. */
+/** Training data queried from the rollouts of earlier phases. */
 @Doc("Training data queried from the rollouts table of earlier phases. The query runs once, at the start of"
         + " the phase.")
 public record Query(
@@ -30,7 +30,7 @@ public record Query(
         @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
         @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
         implements RowTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Query {
         Check.that(!sql.isBlank(), "sql", "''", "must be a SQL query");
         RowTask.check(columns, extract, maxTokens);
@@ -50,9 +50,9 @@ public record Query(
     }
 
     /**
-     * The table that it means.
+     * Returns the equivalent table task.
      *
-     * @param rollouts a query that gives the samples
+     * @param rollouts a SQL query that selects the rollouts
      */
     public Table over(String rollouts) {
         return new Table(
@@ -76,7 +76,10 @@ public record Query(
         return new Query(sql, roles, extract, maxTokens, tooLong, invalid, truncate);
     }
 
-    /** A query in which {@code rollouts} is what another gives, with its {@code rollout_pairs} and {@code turns}. */
+    /**
+     * Wraps {@code sql} in a WITH clause that defines {@code rollouts} as the given query, and derives
+     * {@code rollout_pairs} and {@code turns} from it.
+     */
     public static String over(String rollouts, String sql) {
         // Spark analyzes even a table that is not read.
         String turns = sql.toLowerCase(Locale.ROOT).contains("turns") ? ", turns AS (" + RolloutTurns.SQL + ")" : "";

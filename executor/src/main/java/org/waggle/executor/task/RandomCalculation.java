@@ -12,15 +12,14 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 
 /**
- * Arithmetic on whole numbers from 0 to 100, their fractions, squares and cubes, of any length and never seen before:
- * {@code (3/4)×(7^2-5)=} wants {@code 33.0000}. Paper: RandomCalculation in "Reasoning or Memorization?"
+ * Freshly generated arithmetic expressions over integers from 0 to 100 and their fractions, squares and cubes: the
+ * answer to {@code (3/4)×(7^2-5)=} is {@code 33.0000}. Paper: RandomCalculation in "Reasoning or Memorization?"
  * (arXiv:2507.10532).
  *
- * <p>All expressions are numbered without repeats and shuffled by a fixed permutation; problem {@code i} owns a block
- * of places of its own, of which it takes the first that doesn't divide by zero. So no problem repeats and the splits
- * are disjoint by construction. The held-out problems own the first blocks; the seed permutes the others. We differ
- * from the paper in that every problem of a task has the same number of operations and all four kinds of numbers are
- * equally frequent.
+ * <p>Expressions are numbered without repeats and shuffled by a fixed permutation. Each problem owns a block of them,
+ * and uses the first that doesn't divide by zero. So no problem repeats and the splits are disjoint by construction.
+ * The held-out problems own the first blocks; the seed permutes the others. We differ from the paper in that every
+ * problem of a task has the same number of operations and all four kinds of numbers are equally frequent.
  */
 @Doc("Synthetic arithmetic on integers, fractions, squares and cubes. Problems never repeat.")
 public record RandomCalculation(
@@ -41,7 +40,7 @@ public record RandomCalculation(
     private static final String EXPRESSION = "expression";
     private static final Seed KEY = new Seed(0).at("random-calculation");
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public RandomCalculation {
         Check.that(operations >= 1 && operations <= 20, "operations", operations, "must be from 1 to 20");
         Check.that(decimals >= 0 && decimals <= 20, "decimals", decimals, "must be from 0 to 20");
@@ -89,7 +88,10 @@ public record RandomCalculation(
         throw new IllegalStateException("Cannot generate problem " + number + ": all its expressions divide by zero");
     }
 
-    /** With one operation a divisor is a leaf and so never zero; else some 2 % of expressions divide by zero. */
+    /**
+     * Returns the candidate expressions per problem. With one operation, a divisor is a leaf and never zero; otherwise
+     * about 2 % divide by zero.
+     */
     private static int blockLength(int operations) {
         return operations == 1 ? 1 : BLOCK;
     }

@@ -41,7 +41,7 @@ record Rational(BigInteger numerator, BigInteger denominator) {
         return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
-    /** Plain decimal notation, halves rounded to the even neighbour. */
+    /** Formats the value in plain decimal notation, rounding half to even. */
     String toDecimal(int decimals) {
         return new BigDecimal(numerator)
                 .divide(new BigDecimal(denominator), decimals, RoundingMode.HALF_EVEN)

@@ -1,21 +1,22 @@
 package org.waggle.executor.task;
 
 /**
- * The table {@code rollout_pairs}: every two different texts among a problem's samples, with what a judge's heads say
- * of the two. With Δ_h, by how much head h (of H ≥ 2) likes {@code chosen} better, and p_h = σ(Δ_h):
+ * The table {@code rollout_pairs}: every pair of distinct completions in a group, with statistics over a reward model's
+ * heads. Let Δ_h be the score margin of {@code chosen} under head h (of H ≥ 2), and p_h = σ(Δ_h):
  *
  * <pre>
- * agreement    = share of the heads with Δ_h > 0
+ * agreement    = fraction of the heads with {@code Δ_h > 0}
  * bald         = H(mean of p_h) - mean of H(p_h), from 0 to ln 2, with the entropy H(p) = -p ln p - (1 - p) ln(1 - p)
  * disagreement = mean of |Δ_h - Δ_k| over all h ≠ k
  * </pre>
  *
- * <p>{@code bald} is how much one would learn of the judge by being told the better one (Bayesian Active Learning by
- * Disagreement, arXiv:1112.5745). All three are NULL where no judge with several heads was asked; where several were,
- * the first by name counts. Equal texts of a group count once, and a reply without a reward not at all.
+ * <p>{@code bald} is the expected information gain about the reward model from labelling the pair (Bayesian Active
+ * Learning by Disagreement, arXiv:1112.5745). All three are NULL if no multi-head reward model scored the group; if
+ * several did, the first by name is used. Duplicate texts in a group count once, and completions without a reward are
+ * skipped.
  */
 public final class RolloutPairs {
-    /** The query that gives it, over the table {@code rollouts}. */
+    /** The query that derives the table from {@code rollouts}. */
     public static final String SQL = """
             WITH replies AS (
               SELECT run, step, phase, group_id, sample, problem_id, prompt, chat, answer, completion, stop_reason,

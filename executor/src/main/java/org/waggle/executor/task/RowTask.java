@@ -20,16 +20,16 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.tokenizer.Truncation;
 
 /**
- * Problems from rows that Spark reads. A run reads them once and keeps what it made of them in its folder; until then
- * sizes aren't known and there is no problem to ask for.
+ * Problems from rows that Spark reads. A run reads them once and stores a snapshot in its folder. Until then, split
+ * sizes are unknown and no problem can be loaded.
  *
- * <p>What a problem demonstrates, or prefers, travels in its {@link Problem#extra}, under the names of the columns.
+ * <p>SFT completions and preference pairs are stored in {@link Problem#extra}, under their role names.
  */
 public sealed interface RowTask extends Task permits Dataset, Query, Table {
-    /** Column with the text of a question. */
+    /** Column with the prompt text. */
     String PROMPT = "prompt";
 
-    /** Column with a conversation; a reply at its end is a completion. */
+    /** Column with a conversation; a final assistant message is the completion. */
     String MESSAGES = "messages";
 
     /** Column with the functions that a conversation may call. */
@@ -44,22 +44,22 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Column with the reference answer. */
     String ANSWER = "answer";
 
-    /** Column with a reply to learn from. */
+    /** Column with a completion to train on. */
     String COMPLETION = "completion";
 
-    /** Column with the better of two replies. */
+    /** Column with the preferred completion of a pair. */
     String CHOSEN = "chosen";
 
-    /** Column with the worse of two replies. */
+    /** Column with the rejected completion of a pair. */
     String REJECTED = "rejected";
 
-    /** Column with how right a completion is: a truth or a number in [0, 1], or a list with one for each step. */
+    /** Column with a completion's correctness: a boolean, a number in [0, 1], or a list with one per step. */
     String LABEL = "label";
 
-    /** Column with how likely the better of two replies is the better one, in [0, 1]; certain without. */
+    /** Column with the probability that the chosen completion is better, in [0, 1]; 1 if absent. */
     String PROBABILITY = "chosen_probability";
 
-    /** Column with the score difference that a reward model should exceed on a pair, >= 0; 0 without. */
+    /** Column with the non-negative score difference that a reward model should exceed on a pair; 0 if absent. */
     String MARGIN = "chosen_margin";
 
     /** Column with the system message. */
@@ -125,19 +125,19 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Documentation of {@link #decontaminate}. */
     String DECONTAMINATE = "Decontamination: drops training examples that overlap the held-out set.";
 
-    /** What the rows come from, as a message says it. */
+    /** Returns the source of the rows, as named in messages. */
     String path();
 
-    /** What is in which column: role to column. */
+    /** Returns the column name for each role. */
     Map<String, String> columns();
 
-    /** What of a column's value is wanted, by role. */
+    /** Returns the regular expressions that extract part of a column's value, by role. */
     Map<String, String> extract();
 
-    /** Which problems are never trained on. */
+    /** Returns the definition of the held-out split. */
     HeldOut heldOut();
 
-    /** Longest problem in tokens; 0 for no limit. */
+    /** Returns the maximum example length in tokens; 0 for no limit. */
     int maxTokens();
 
     /** Returns the lower of {@link #maxTokens} and another limit, such as a model's context length. */
@@ -145,15 +145,18 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         return maxTokens() == 0 ? limit : Math.min(maxTokens(), limit);
     }
 
-    /** Returns the row length for memory estimates, which precede reading. A whole context would rarely fit. */
+    /**
+     * Returns the row length assumed by memory estimates, which run before the data is read. Assuming the full context
+     * length would rarely fit.
+     */
     default int plannedTokens() {
         return maxTokens() == 0 ? 1024 : maxTokens();
     }
 
-    /** Which tokens remain of longer problems. */
+    /** Returns how examples that are too long are truncated. */
     Truncation truncate();
 
-    /** How rows become tokens. */
+    /** Returns how rows are tokenized. */
     default Preprocessing preprocessing() {
         return new Preprocessing.Standard();
     }
@@ -163,18 +166,18 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         return Optional.ofNullable(columns().get(ORDER)).filter(any -> preprocessing() instanceof Preprocessing.Trl);
     }
 
-    /** What becomes of longer ones. */
+    /** Returns the action for examples that are too long. */
     Unfit tooLong();
 
-    /** What becomes of rows that make no problem. */
+    /** Returns the action for invalid rows. */
     Unfit invalid();
 
-    /** Whether training problems are dropped that give held-out questions away. */
+    /** Returns the rule for dropping training problems that leak held-out prompts. */
     default Decontamination decontaminate() {
         return new Decontamination.None();
     }
 
-    /** Checks what the keys that all such tasks have say together. */
+    /** Checks that the settings common to all row tasks are consistent. */
     static void check(Map<String, String> columns, Map<String, String> extract, int maxTokens) {
         Check.that(
                 columns.containsKey(PROMPT) != columns.containsKey(MESSAGES) || hasSharedBeginnings(columns),
@@ -202,7 +205,9 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         Check.that(maxTokens >= 0, "max-tokens", maxTokens, "must be >= 1, or 0 for no limit");
     }
 
-    /** Returns the roles in order. A document is also the prompt, as which phases other than SFT read it. */
+    /**
+     * Returns the columns sorted by role. A plain document also gets the prompt role, which phases other than SFT read.
+     */
     static Map<String, String> completed(Map<String, String> columns) {
         Map<String, String> all = new TreeMap<>(columns);
         String text = all.getOrDefault(INPUT_IDS, all.get(TEXT));
@@ -250,7 +255,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                 && columns.containsKey(REJECTED);
     }
 
-    /** Whether what a pair of replies begins with is the question, as there is no column of questions. */
+    /** Returns whether the prompt is implicit: there is no prompt column, so it is the common prefix of each pair. */
     default boolean hasSharedBeginnings() {
         return hasSharedBeginnings(columns());
     }
@@ -268,7 +273,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
         }
     }
 
-    /** What of a column's value is wanted; nothing if its expression finds nothing. */
+    /** Applies a role's extraction pattern, if it has one, to a value. Returns empty if the pattern does not match. */
     default Optional<String> extracted(String name, String text) {
         String pattern = extract().get(name);
         if (pattern == null) {

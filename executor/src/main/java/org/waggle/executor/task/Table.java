@@ -11,7 +11,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** Problems from a table of Spark's, or from a query. */
+/** Problems from a Spark table or SQL query. */
 @Doc("A Spark table or SQL query. It is read once at the start and stored as a snapshot in the run folder.")
 public record Table(
         @Default("''") @Doc("Table or view name, such as sales.questions; empty if sql is set.")
@@ -39,7 +39,7 @@ public record Table(
         @Later @Default("standard") @Doc(RowTask.PREPROCESSING)
         Preprocessing preprocessing)
         implements RowTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Table {
         query(name, sql);
         Check.that(
@@ -52,7 +52,7 @@ public record Table(
         extract = Collections.unmodifiableMap(new TreeMap<>(extract));
     }
 
-    /** Problems from a table that aren't decontaminated. */
+    /** Creates a table task without decontamination. */
     public Table(
             String name,
             String sql,
@@ -65,7 +65,7 @@ public record Table(
         this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
     }
 
-    /** Rows with the standard preprocessing and no truncation. */
+    /** Creates a table task with standard preprocessing and no truncation. */
     public Table(
             String name,
             String sql,
@@ -90,7 +90,7 @@ public record Table(
                 new Preprocessing.Standard());
     }
 
-    /** The query for a table, or what is one already; one of the two is empty. */
+    /** Returns {@code sql}, or a query that reads the table {@code name}. Exactly one of them must be set. */
     public static String query(String name, String sql) {
         Check.that(
                 name.isBlank() != sql.isBlank(),
@@ -100,12 +100,12 @@ public record Table(
         return name.isBlank() ? sql : "TABLE " + name;
     }
 
-    /** What gives the rows. */
+    /** Returns the SQL query that selects the rows. */
     public String query() {
         return query(name, sql);
     }
 
-    /** How a message calls it. */
+    /** Returns the name of a table or query for use in messages. */
     public static String shown(String name) {
         return name.isBlank() ? "of the query" : name;
     }

@@ -1,9 +1,9 @@
 package org.waggle.executor.task;
 
-/** What becomes of rows that can't be used. */
+/** The action for unusable rows. */
 public enum Unfit {
-    /** They are left out and counted. */
+    /** Skips and counts them. */
     DROP,
-    /** The first one stops the command, by name. */
+    /** Fails the command with an error that identifies the first one. */
     REFUSE
 }

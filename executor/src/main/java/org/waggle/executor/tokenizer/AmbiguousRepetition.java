@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds regular expressions that repeat a group which may match the same text in several ways, such as {@code (a+)+}
- * and {@code (a|aa)*}: a library that goes back tries so many ways through some texts that it never ends.
- * {@code (\r?\n)+} and {@code (a|b)+} are none, since the next character decides. It errs on the side of refusing.
+ * Detects regular expressions that repeat a group which can match the same text in several ways, such as {@code (a+)+}
+ * and {@code (a|aa)*}. These cause catastrophic backtracking. {@code (\r?\n)+} and {@code (a|b)+} are safe, since the
+ * next character decides. The check errs on the side of rejecting.
  */
 final class AmbiguousRepetition {
-    /** Goes over no character often, however long a pattern a stranger wrote. */
+    /** Splits a pattern into tokens in linear time, since patterns are untrusted and may be long. */
     private static final Pattern TOKEN = Pattern.compile(
             "\\\\[pP]\\{[^{}]*+}|\\\\.|\\((?:\\?(?:<?[=!]|>|<\\w++>|[a-zA-Z-]*+:?))?|\\{[0-9]*+,?+[0-9]*+}|.",
             Pattern.DOTALL);
@@ -24,7 +24,7 @@ final class AmbiguousRepetition {
     private static final Pattern COUNT = Pattern.compile("\\{([0-9]*)(,?)([0-9]*)}");
     private static final Pattern LITERAL = Pattern.compile("\\\\[rnt\\W]|[^.^$\\[\\\\(){}|*+?]", Pattern.DOTALL);
 
-    /** Repetitions up to here multiply the ways through a text by a small number. */
+    /** The largest repetition count that causes only limited backtracking. */
     private static final int FEW = 3;
 
     private final List<String> tokens;
@@ -34,12 +34,12 @@ final class AmbiguousRepetition {
         this.tokens = tokens;
     }
 
-    /** Whether a pattern has one. */
+    /** Returns whether a pattern contains an ambiguous repetition. */
     static boolean isIn(String pattern) {
         return new AmbiguousRepetition(tokens(pattern)).isFound();
     }
 
-    /** What an open group has had until now. */
+    /** The parse state of an open group. */
     private static final class Group {
         private final Set<String> firsts = new HashSet<>();
         private boolean chooses;
@@ -63,7 +63,7 @@ final class AmbiguousRepetition {
             if (inClass > 0 && text.equals("]")) {
                 inClass--;
             } else if (inClass == 0 || text.equals("[")) {
-                // A long pattern has few different ones.
+                // Interning saves memory: a long pattern has few distinct tokens.
                 tokens.add(text.intern());
             }
         }
@@ -95,7 +95,7 @@ final class AmbiguousRepetition {
         begins(first);
     }
 
-    /** Notes how an alternative begins; the empty text stands for what may begin like another. */
+    /** Records the first token of an alternative. The empty string marks one that may overlap with another. */
     private void begins(int at) {
         Set<String> firsts = groups.element().firsts;
         String first = at(at).toLowerCase(Locale.ROOT);
@@ -104,7 +104,7 @@ final class AmbiguousRepetition {
         }
     }
 
-    /** Ends a group; true if it is a repeated one that matches in several ways. */
+    /** Closes a group, and returns whether it is both repeated and ambiguous. */
     private boolean closes(int i) {
         Group group = groups.pop();
         boolean isRepeated = isQuantifier(i + 1) && most(at(i + 1)) > FEW;

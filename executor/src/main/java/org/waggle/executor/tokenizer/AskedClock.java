@@ -4,7 +4,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** Notes whether anybody asks for the time. */
+/** A clock that records whether it has been read. */
 final class AskedClock extends Clock {
     private final Clock clock;
     private boolean asked;

@@ -8,9 +8,8 @@ import java.util.stream.Stream;
 import org.waggle.common.failure.Check;
 
 /**
- * The files of a tokenizer whose tokens are single characters: padding is 0, end of sequence is 1, the alphabet's
- * characters follow in their order. Hugging Face transformers opens them too. A character outside of the alphabet is an
- * error, not an unknown token.
+ * Generates the files of a character-level tokenizer, which Hugging Face transformers can also load. Padding is id 0,
+ * EOS is 1, and the alphabet follows in order. A character outside the alphabet is an error, not an unknown token.
  */
 public final class CharacterTokenizer {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -21,9 +20,9 @@ public final class CharacterTokenizer {
     private final List<String> tokens;
 
     /**
-     * A tokenizer of an alphabet.
+     * Creates a tokenizer for an alphabet.
      *
-     * @param alphabet its characters (code points), each once
+     * @param alphabet distinct characters (code points)
      */
     public CharacterTokenizer(String alphabet) {
         List<String> characters =
@@ -37,17 +36,17 @@ public final class CharacterTokenizer {
         tokens = Stream.concat(SPECIAL.stream(), characters.stream()).toList();
     }
 
-    /** Number of token ids. */
+    /** Returns the vocabulary size. */
     public int vocabulary() {
         return tokens.size();
     }
 
-    /** Id of the token that ends a sequence. */
+    /** Returns the id of the EOS token. */
     public int endOfSequence() {
         return SPECIAL.indexOf(END_OF_SEQUENCE);
     }
 
-    /** Id of the token that fills. */
+    /** Returns the id of the padding token. */
     public int padding() {
         return SPECIAL.indexOf(PADDING);
     }
@@ -69,15 +68,15 @@ public final class CharacterTokenizer {
         for (int id = 0; id < tokens.size(); id++) {
             vocabulary.put(tokens.get(id), id);
         }
-        // A name that the vocabulary lacks: so an unknown character fails instead of becoming a token.
+        // Deliberately absent from the vocabulary, so that an unknown character fails.
         model.put("unk_token", "<unknown>");
         return root.toPrettyString() + "\n";
     }
 
     /**
-     * Content of {@code tokenizer_config.json}.
+     * Returns the content of {@code tokenizer_config.json}.
      *
-     * @param maxPositions longest sequence of the model in tokens
+     * @param maxPositions the model's context length in tokens
      */
     public String config(int maxPositions) {
         return JSON.createObjectNode()

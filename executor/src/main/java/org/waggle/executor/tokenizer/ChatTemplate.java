@@ -19,17 +19,17 @@ import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.jinja.Template;
 
 /**
- * How the chats of a model become text: {@code chat_template.jinja}, or {@code chat_template} in
- * {@code tokenizer_config.json}, rendered as transformers does. Safe for use by any number of threads.
+ * A model's chat template, from {@code chat_template.jinja} or {@code chat_template} in {@code tokenizer_config.json},
+ * rendered as in transformers. Thread-safe.
  */
 public final class ChatTemplate {
-    /** Name of the file with the template, where it has one of its own. */
+    /** Name of the standalone template file. */
     public static final String FILE = "chat_template.jinja";
 
-    /** Folder of the files with further templates, each named for what it is for. */
+    /** Folder of additional named templates. */
     public static final String FURTHER = "additional_chat_templates/";
 
-    /** How the names of these files end. */
+    /** Extension of template files. */
     public static final String SUFFIX = ".jinja";
 
     private static final String KEY = "chat_template";
@@ -38,7 +38,7 @@ public final class ChatTemplate {
     private static final String FOR_TOOLS = "tool_use";
     private static final String MESSAGES = "messages";
 
-    /** A variable that the template does without. */
+    /** Matches a test of whether a variable is defined, which marks it as optional. */
     private static final Pattern OPTIONAL = Pattern.compile("\\b(\\w{1,64}+) is (?:not )?(?:un)?defined");
 
     private volatile @Nullable TurnMarkers markers;
@@ -54,10 +54,10 @@ public final class ChatTemplate {
     }
 
     /**
-     * The template among a model's files; empty if it has none.
+     * Loads a model's chat template; empty if it has none.
      *
-     * @param files small files of the model by name
-     * @throws RunException if there is one that can't be read
+     * @param files contents of the model's tokenizer and config files, by name
+     * @throws RunException if the template cannot be parsed
      */
     public static Optional<ChatTemplate> of(Map<String, String> files) {
         JsonNode configured = Json.object(files, Tokenizer.CONFIG_FILE).path(KEY);
@@ -73,7 +73,7 @@ public final class ChatTemplate {
         }
         Map<String, Template> templates = new ConcurrentHashMap<>();
         sources.forEach((name, source) -> templates.put(name, Template.of(source)));
-        // Read when a chat needs them: the model may do without.
+        // Additional templates are parsed lazily, since they may never be used.
         files.forEach((name, text) -> {
             if (name.startsWith(FURTHER) && name.endsWith(SUFFIX)) {
                 sources.putIfAbsent(name.substring(FURTHER.length(), name.length() - SUFFIX.length()), text);
@@ -84,7 +84,7 @@ public final class ChatTemplate {
                 : Optional.of(new ChatTemplate(sources, templates, defaults(files)));
     }
 
-    /** Names of the variables that the templates ask for and do without. */
+    /** Returns the names of the templates' optional variables. */
     Set<String> optional() {
         return sources.values().stream()
                 .flatMap(source -> OPTIONAL.matcher(source).results())
@@ -107,18 +107,18 @@ public final class ChatTemplate {
         return known;
     }
 
-    /** The text of a chat today, as transformers writes it. */
+    /** Renders a chat with the current date, as transformers does. */
     public String text(ObjectNode chat) {
         return text(chat, Clock.system(ZoneId.systemDefault()));
     }
 
     /**
-     * The text of a chat.
+     * Renders a chat.
      *
-     * @param chat {@code messages} and whatever else the template reads, such as {@code tools} or
+     * @param chat {@code messages} and any other template variables, such as {@code tools} or
      *     {@code add_generation_prompt}
-     * @param clock where a template takes the day from that writes it
-     * @throws RunException if there are no messages, or the template refuses them
+     * @param clock supplies the date to templates that print it
+     * @throws RunException if the messages are missing, or the template rejects them
      */
     public String text(ObjectNode chat, Clock clock) {
         ObjectNode variables = defaults.deepCopy();
@@ -138,7 +138,7 @@ public final class ChatTemplate {
         return templates.computeIfAbsent(name, unread -> Template.of(source));
     }
 
-    /** What transformers hands to every template. */
+    /** Returns the variables that transformers passes to every template. */
     private static ObjectNode defaults(Map<String, String> files) {
         ObjectNode defaults = JsonNodeFactory.instance.objectNode();
         DeclaredTokens.of(files).named().forEach(defaults::put);

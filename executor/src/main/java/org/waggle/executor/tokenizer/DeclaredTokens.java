@@ -14,40 +14,35 @@ import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
 
 /**
- * The tokens that a model's small files name or add beside {@code tokenizer.json}, read as transformers 5 does:
- * {@code tokenizer_config.json} tells; where it has no {@code added_tokens_decoder}, the older
- * {@code special_tokens_map.json} goes before it, and {@code added_tokens.json} has further tokens.
+ * Special and added tokens declared outside {@code tokenizer.json}, read as in transformers 5. They come from
+ * {@code tokenizer_config.json}. If that has no {@code added_tokens_decoder}, the legacy
+ * {@code special_tokens_map.json} overrides it, and {@code added_tokens.json} supplies more tokens.
  *
  * @param named special tokens by name, such as {@code eos_token}
- * @param settled tokens whose settings count, whatever {@code tokenizer.json} says of them
- * @param further tokens by their text that are added with these settings unless that file has them: all special ones,
- *     and those of older folders
- * @param isLiteral whether tokens are looked for in the text as it is, whatever that file says: old conversions of
- *     Llama's tokenizer would else find no end of sequence behind a word
+ * @param settled tokens whose settings override those in {@code tokenizer.json}
+ * @param further tokens to add unless that file has them, by text: all special tokens and legacy added tokens
+ * @param isLiteral whether added tokens are always matched before normalization. Otherwise old conversions of Llama's
+ *     tokenizer would miss an EOS token directly after a word
  */
 record DeclaredTokens(
         Map<String, String> named, List<ObjectNode> settled, Map<String, ObjectNode> further, boolean isLiteral) {
-    /** Name of the file that older folders have their special tokens in. */
+    /** Name of the legacy file of special tokens. */
     static final String MAP_FILE = "special_tokens_map.json";
 
-    /** Name of the file that older folders have further tokens in. */
+    /** Name of the legacy file of added tokens. */
     static final String ADDED_FILE = "added_tokens.json";
 
     private static final String DECODER = "added_tokens_decoder";
     private static final String CONTENT = "content";
     private static final String SPECIAL = "special";
     private static final String NORMALIZED = "normalized";
-    /** Names that every tokenizer has, in the order in which their tokens are added. */
+    /** The standard special token names, in the order their tokens are added. */
     private static final List<String> STANDARD =
             List.of("bos_token", "eos_token", "unk_token", "sep_token", "pad_token", "cls_token", "mask_token");
 
     private static final List<String> FURTHER = List.of("extra_special_tokens", "additional_special_tokens");
 
-    /**
-     * Reads the files.
-     *
-     * @param files small files of the model by name
-     */
+    /** Reads the declarations from a model's file contents, keyed by file name. */
     static DeclaredTokens of(Map<String, String> files) {
         ObjectNode config = Json.object(files, Tokenizer.CONFIG_FILE);
         boolean isOld = !config.path(DECODER).isObject();
@@ -62,14 +57,14 @@ record DeclaredTokens(
                 Surrounding.isLlama(config));
     }
 
-    /** The text of a token, which a configuration gives as such or with its settings. */
+    /** Returns the text of a token declared as a string or as an object with settings. */
     static Optional<String> content(JsonNode token) {
         JsonNode content = token.isObject() ? token.path(CONTENT) : token;
         return Optional.ofNullable(content.textValue());
     }
 
     /**
-     * The tokens that {@code tokenizer.json} lacks or has with other settings, in the order in which they are added.
+     * Returns the tokens that {@code tokenizer.json} lacks or configures differently, in the order to add them.
      *
      * @param known the {@code added_tokens} of that file
      */
@@ -128,14 +123,14 @@ record DeclaredTokens(
         return special;
     }
 
-    /** In the order of their ids, which is the one in which they get them. */
+    /** Returns the tokens sorted by id, because ids are assigned in the order tokens are added. */
     private static List<ObjectNode> settled(JsonNode decoder) {
         Map<Integer, ObjectNode> byId = new TreeMap<>();
         decoder.properties().forEach(token -> byId.put(id(token.getKey()), settings(token.getValue(), false)));
         return List.copyOf(byId.values());
     }
 
-    /** Those with an id first, in that order. */
+    /** Returns the legacy added tokens sorted by id, followed by the remaining special tokens. */
     private static Map<String, ObjectNode> further(ObjectNode ids, Map<String, ObjectNode> special) {
         Map<String, ObjectNode> further = new LinkedHashMap<>();
         ids.properties().stream()
@@ -155,7 +150,7 @@ record DeclaredTokens(
         }
     }
 
-    /** A token as {@code tokenizer.json} has it, but for its id. */
+    /** Returns a token's entry in {@code tokenizer.json} format, without the id. */
     private static ObjectNode settings(JsonNode token, boolean isSpecial) {
         boolean special = token.path(SPECIAL).asBoolean(isSpecial);
         return JsonNodeFactory.instance

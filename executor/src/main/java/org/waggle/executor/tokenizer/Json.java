@@ -8,16 +8,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import org.waggle.common.failure.RunException;
 
-/** Reads JSON that others wrote. */
+/** Parses JSON from external sources. */
 final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private Json() {}
 
     /**
-     * A tree of JSON.
+     * Parses JSON into a tree.
      *
-     * @param source what a message calls it
+     * @param source name of the input in error messages
      */
     static JsonNode tree(String json, String source) {
         try {
@@ -27,7 +27,7 @@ final class Json {
         }
     }
 
-    /** The JSON object in one of a model's small files; empty where there is none. */
+    /** Parses one of a model's files. Returns an empty object if the file is missing or holds no object. */
     static ObjectNode object(Map<String, String> files, String name) {
         return tree(files.getOrDefault(name, "{}"), name) instanceof ObjectNode object
                 ? object

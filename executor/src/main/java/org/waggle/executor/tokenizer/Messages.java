@@ -9,15 +9,15 @@ import java.util.Optional;
 import org.waggle.common.failure.RunException;
 
 /**
- * The messages of a chat as templates expect them, and as transformers 5 hands them over: data sets fill the keys that
- * other messages have with null, and call a message's reasoning by several names.
+ * Normalizes chat messages for templates, as transformers 5 does. Datasets fill absent keys with null, and store
+ * reasoning under various names.
  */
 final class Messages {
     private static final String WEIGHT = "weight";
     private static final String THINKING = "thinking";
     private static final String REASONING = "reasoning_content";
 
-    /** Names of a message's reasoning; the first that has one counts. */
+    /** Keys that may hold a message's reasoning; the first non-null one is used. */
     private static final List<String> NAMES = List.of(REASONING, THINKING, "reasoning");
 
     private Messages() {}
@@ -44,9 +44,9 @@ final class Messages {
     }
 
     /**
-     * Messages for a template; those given stay as they are.
+     * Returns a normalized copy of the messages.
      *
-     * @throws RunException if there are none, or one has no role
+     * @throws RunException if they are not a list, or one has no role
      */
     static ArrayNode rendered(JsonNode messages) {
         if (!messages.isArray()) {
@@ -62,7 +62,10 @@ final class Messages {
         return rendered;
     }
 
-    /** Templates ask whether a key is there, or write what it has: a null says "None", or has no length. */
+    /**
+     * Unifies the reasoning keys and drops nulls, which a template would treat as present, print as "None" or fail to
+     * take the length of.
+     */
     private static ObjectNode rendered(ObjectNode message) {
         Optional<JsonNode> reasoning =
                 NAMES.stream().filter(message::hasNonNull).map(message::get).findFirst();

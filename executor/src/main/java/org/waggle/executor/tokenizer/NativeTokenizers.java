@@ -10,14 +10,14 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.natives.Offline;
 
-/** The native library of the tokenizers, which comes in DJL's jar. */
+/** The native tokenizers library, which ships in DJL's jar. */
 public final class NativeTokenizers {
     private static final String FOLDER = "RUST_LIBRARY_PATH";
 
     private NativeTokenizers() {}
 
     /**
-     * Loads it, once for each JVM.
+     * Loads the library, once per JVM.
      *
      * @throws RunException if it can't be unpacked or loaded
      */
@@ -36,8 +36,8 @@ public final class NativeTokenizers {
     }
 
     /**
-     * Where there is a GPU, DJL looks for the same library in a folder of that GPU's, and an image that was made
-     * without one may be read-only.
+     * Points DJL at the CPU library if it is already unpacked. On a GPU machine, DJL would look for the same library in
+     * a GPU-specific folder, which a read-only container image built without a GPU lacks.
      */
     private static void takeUnpacked() {
         Platform platform = Platform.detectPlatform("tokenizers");

@@ -1,9 +1,9 @@
 package org.waggle.executor.tokenizer;
 
 /**
- * A piece of a conversation as a model reads it.
+ * A tokenized segment of a conversation.
  *
- * @param tokens [tokens]
- * @param said whether the assistant says it; else it is given
+ * @param tokens token ids, [tokens]
+ * @param said true for completion tokens, false for context
  */
 public record Passage(int[] tokens, boolean said) {}

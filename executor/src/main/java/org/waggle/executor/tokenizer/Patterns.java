@@ -5,24 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.failure.RunException;
 
-/**
- * What of a {@code tokenizer.json} would end the process in the native library that works by it, or take all memory,
- * and has to be refused before.
- */
+/** Rejects a {@code tokenizer.json} that would crash the native library or exhaust memory, before it is loaded. */
 final class Patterns {
-    /** Far above what tokenizers have, far below what overflows the stack of a thread and ends the process. */
+    /** Maximum regex nesting: far above real tokenizers, and far below a stack overflow that kills the process. */
     private static final int DEEPEST = 200;
 
-    /** Most characters that all replacements together may make of one; NFKC makes up to 18. */
+    /** Maximum number of characters that all normalizers together may expand one into; NFKC needs up to 18. */
     private static final long MOST_GROWTH = 64;
 
     private Patterns() {}
 
     /**
-     * Refuses rules that the library fails on.
+     * Validates the content of {@code tokenizer.json}.
      *
-     * @throws RunException if a regular expression nests too deep or repeats what can match in several ways, a
-     *     replacement is of nothing or makes too much of a text, or a normalizer has a damaged table
+     * @throws RunException if a regular expression nests too deeply or repeats an ambiguous group, a replacement has an
+     *     empty pattern or expands text too much, or a normalizer's table is corrupt
      */
     static void check(JsonNode rules) {
         for (String pattern : rules.findValuesAsText("Regex")) {
@@ -78,7 +75,7 @@ final class Patterns {
         return normalizer.path("content").asText().length();
     }
 
-    /** The most brackets that are open at once, if those count too that are meant as they are. */
+    /** Returns the maximum bracket nesting depth. Literal brackets count too, unless escaped. */
     private static int depth(String pattern) {
         int open = 0;
         int most = 0;

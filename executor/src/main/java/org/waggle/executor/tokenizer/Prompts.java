@@ -22,15 +22,15 @@ import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.ToolFormat;
 
-/** How a model reads problems: the one way from a problem to the tokens that the model continues. */
+/** Formats and tokenizes problems for a model. Every prompt is built here. */
 public final class Prompts {
     /**
-     * The day that templates write which ask for one, the day that Llama 3.2's has where it can't ask: what a model is
-     * trained and judged on must not depend on when and where that happens.
+     * The fixed date given to chat templates, so that training and evaluation do not depend on when and where they run.
+     * It is the fallback date of Llama 3.2's template.
      */
     public static final Clock DAY = Clock.fixed(Instant.parse("2024-07-26T00:00:00Z"), ZoneOffset.UTC);
 
-    /** Key of {@link Problem#extra} with the reply of a conversation, as JSON, where it says more than its text. */
+    /** Key in {@link Problem#extra} for the completion's messages as JSON, if they hold more than text. */
     public static final String REPLY = ReservedExtra.REPLY;
 
     private static final String MESSAGES = "messages";
@@ -46,12 +46,11 @@ public final class Prompts {
     private final Optional<EncoderFormat> encoder;
 
     /**
-     * The prompts of a model, on {@link #DAY}.
+     * Creates a prompt formatter with the date {@link #DAY}.
      *
-     * @param tokenizer the model's tokenizer
-     * @param template its chat template, if it has one
-     * @param recipe what becomes of prompts that are plain text
-     * @throws RunException if they are to become chats, and the model has no template
+     * @param template the model's chat template, if it has one
+     * @param recipe how plain-text prompts are formatted
+     * @throws RunException if the recipe requires chat formatting and the model has no template
      */
     public Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe) {
         this(tokenizer, template, recipe, DAY, Optional.empty(), Optional.empty());
@@ -77,7 +76,7 @@ public final class Prompts {
         });
     }
 
-    /** The same prompts as they are written today: for what a person asks, not for what a run learns. */
+    /** Returns a copy that uses the current date, for user queries rather than training. */
     public Prompts today() {
         return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()), pooling, encoder);
     }
@@ -97,12 +96,12 @@ public final class Prompts {
         return encoder.isPresent();
     }
 
-    /** Whether the chat template asks for the day when it writes a problem. */
+    /** Returns whether the chat template reads the clock when it renders a problem. */
     public boolean askForDay(Problem problem) {
         return usesTemplate(problem) && asksForDay(chat(problem));
     }
 
-    /** The variable of the chat template that says the day of a problem, if it has one. */
+    /** Returns the template variable that overrides the date, if there is one. */
     public Optional<String> variableOfDay(Problem problem) {
         return template().optional().stream()
                 .filter(name -> !asksForDay(chat(problem).put(name, "")))
@@ -120,14 +119,14 @@ public final class Prompts {
         return tokenizer;
     }
 
-    /** The model's chat template; a model without one is refused. */
+    /** Returns the model's chat template, or throws if it has none. */
     public ChatTemplate template() {
         return template.orElseThrow(() -> RunException.input(
                 "Cannot render a chat: the model has no chat template, neither in %s nor in %s (use plain prompts)",
                 ChatTemplate.FILE, Tokenizer.CONFIG_FILE));
     }
 
-    /** Token ids of what the model sees of a problem, [prompt tokens]. */
+    /** Returns the token ids of a problem's formatted prompt, [prompt tokens]. */
     public int[] tokens(Problem problem) {
         if (isEncoder()) {
             return reply(problem, "").get(0).tokens();
@@ -150,7 +149,7 @@ public final class Prompts {
                 .or(() -> pooling.map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
     }
 
-    /** What the model sees of a problem, as text. */
+    /** Returns a problem's formatted prompt as text. */
     public String text(Problem problem) {
         return isChat(problem) ? Prefill.rendered(chat(problem), this::render) : problem.prompt();
     }
@@ -274,7 +273,10 @@ public final class Prompts {
                 .toList();
     }
 
-    /** The stored messages if they end with this text, as they may hold reasoning or tool calls too. */
+    /**
+     * Returns a completion as messages. Prefers the stored ones if they end with this text, as they may hold reasoning
+     * or tool calls.
+     */
     private static ArrayNode completion(Problem problem, String text) {
         ArrayNode stored = stored(problem, REPLY);
         JsonNode last = stored.path(stored.size() - 1);
@@ -342,7 +344,7 @@ public final class Prompts {
         return ToolDialect.appliesTo(chat, toolFormat()) ? dialect().rewrite().apply(chat) : chat;
     }
 
-    /** Returns how the model is told of its tools in an episode, and how it calls them. */
+    /** Returns the format of tool definitions and tool calls in an episode. */
     ToolDialect dialect() {
         return template().dialect(toolFormat());
     }
@@ -351,7 +353,7 @@ public final class Prompts {
         return settings.map(PromptRecipe.Chat::toolFormat).orElse(ToolFormat.TEMPLATE);
     }
 
-    /** A problem as its template reads it, up to where the model goes on. */
+    /** Returns the template input for a problem's prompt, without a completion. */
     ObjectNode chat(Problem problem) {
         return chat(problem, JsonNodeFactory.instance.arrayNode());
     }

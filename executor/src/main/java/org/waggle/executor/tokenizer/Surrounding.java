@@ -8,11 +8,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * What a configuration puts around a text that stands alone, in place of what {@code tokenizer.json} says: Llama's
- * tokenizer classes go by {@code add_bos_token} and {@code add_eos_token}, and many models that aren't Llamas use them.
+ * The BOS and EOS tokens that the tokenizer config adds to a standalone text, overriding {@code tokenizer.json}.
+ * Llama's tokenizer classes, which many other models also use, follow {@code add_bos_token} and {@code add_eos_token}.
  *
  * @param before ids before the text
- * @param after ids behind it
+ * @param after ids after the text
  */
 record Surrounding(int[] before, int[] after) {
     private static final Set<String> CLASSES = Set.of("LlamaTokenizer", "LlamaTokenizerFast");
@@ -20,7 +20,7 @@ record Surrounding(int[] before, int[] after) {
     private static final String END = "add_eos_token";
 
     /**
-     * What a configuration says; nothing if that is left to {@code tokenizer.json}.
+     * Reads the override from a config; empty if {@code tokenizer.json} decides.
      *
      * @param config content of {@code tokenizer_config.json}
      * @param ids ids of special tokens by name
@@ -40,7 +40,7 @@ record Surrounding(int[] before, int[] after) {
         return CLASSES.contains(config.path("tokenizer_class").asText());
     }
 
-    /** The ids of a text with what stands around it. */
+    /** Returns the ids with the surrounding tokens added. */
     int[] around(int[] text) {
         return IntStream.concat(IntStream.concat(IntStream.of(before), IntStream.of(text)), IntStream.of(after))
                 .toArray();

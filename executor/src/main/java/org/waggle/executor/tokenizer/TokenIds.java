@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Ids of tokens by their text: those of {@code tokenizer.json}, and behind them what other files add. */
+/** Maps token text to ids. Tokens added by other files are numbered after those in {@code tokenizer.json}. */
 final class TokenIds {
     private final JsonNode vocabulary;
     private final Map<String, Integer> added = new HashMap<>();
@@ -16,11 +16,11 @@ final class TokenIds {
     private final int size;
 
     /**
-     * The ids.
+     * Builds the mapping.
      *
      * @param rules content of {@code tokenizer.json}
-     * @param missing what is added, in order: the library gives each the next id that is free
-     * @param size ids that the model knows
+     * @param missing tokens to add, in order; the library gives each the next free id
+     * @param size the model's vocabulary size
      */
     TokenIds(JsonNode rules, List<ObjectNode> missing, OptionalInt size) {
         vocabulary = byText(rules.path("model").path("vocab"));
@@ -52,13 +52,13 @@ final class TokenIds {
         return ids;
     }
 
-    /** The id of a token, if {@code tokenizer.json} has it or the model knows the one that it gets. */
+    /** Returns a token's id, if it is in {@code tokenizer.json} or within the model's vocabulary size. */
     OptionalInt known(String text) {
         int id = id(text);
         return id >= 0 && id < Math.max(firstFree, size) ? OptionalInt.of(id) : OptionalInt.empty();
     }
 
-    /** The id of a token, which may lie behind those that the model knows; -1 if there is no such token. */
+    /** Returns a token's id, which may exceed the model's vocabulary; -1 if there is no such token. */
     int id(String text) {
         return added.getOrDefault(text, vocabulary.path(text).asInt(-1));
     }

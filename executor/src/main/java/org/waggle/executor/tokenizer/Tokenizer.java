@@ -28,20 +28,20 @@ import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.failure.RunException;
 
 /**
- * A Hugging Face tokenizer, as {@code tokenizer.json} and {@code tokenizer_config.json} describe it. Safe for use by
- * any number of threads. Its native memory is freed by closing it, or when nobody can reach it any more.
+ * A Hugging Face tokenizer, defined by {@code tokenizer.json} and {@code tokenizer_config.json}. Thread-safe. Its
+ * native memory is freed when it is closed or garbage collected.
  */
 public final class Tokenizer implements AutoCloseable {
     /** Name of the file with vocabulary and rules. */
     public static final String RULES_FILE = "tokenizer.json";
 
-    /** Name of the file that says which tokens are special. */
+    /** Name of the file that declares the special tokens. */
     public static final String CONFIG_FILE = "tokenizer_config.json";
 
-    /** Name of the file that says how a model generates. */
+    /** Name of the file with generation settings. */
     public static final String GENERATION_FILE = "generation_config.json";
 
-    /** Name of the file that says how a model is built, and how it generates where the former is missing. */
+    /** Name of the model config, which also supplies generation settings if their file is missing. */
     static final String MODEL_FILE = "config.json";
 
     /** Key of the tokens that were added to a vocabulary. */
@@ -87,7 +87,7 @@ public final class Tokenizer implements AutoCloseable {
         return of(read(folder.resolve(RULES_FILE)), read(folder.resolve(CONFIG_FILE)));
     }
 
-    /** Opens a tokenizer whose sequences end with its end-of-sequence token alone. */
+    /** Opens a tokenizer whose only stop token is EOS. */
     public static Tokenizer of(String rules, String config) {
         return of(Map.of(RULES_FILE, rules, CONFIG_FILE, config));
     }
@@ -95,8 +95,8 @@ public final class Tokenizer implements AutoCloseable {
     /**
      * Opens a tokenizer.
      *
-     * @param files small files of the model by name: {@value #RULES_FILE} with the vocabulary, and what else there is
-     * @throws RunException if one is damaged
+     * @param files file contents by name: {@value #RULES_FILE}, and any other tokenizer and config files
+     * @throws RunException if a file is malformed
      */
     public static Tokenizer of(Map<String, String> files) {
         String text = files.getOrDefault(RULES_FILE, "");
@@ -134,7 +134,10 @@ public final class Tokenizer implements AutoCloseable {
         return size.isInt() ? OptionalInt.of(size.intValue()) : OptionalInt.empty();
     }
 
-    /** The rules with what is missing in them; the library takes the first of two tokens with the same text. */
+    /**
+     * Returns {@code tokenizer.json} with the missing tokens merged in. They replace entries with the same text,
+     * because the library keeps the first duplicate.
+     */
     private static String with(List<ObjectNode> missing, TokenIds ids, ObjectNode rules) {
         Map<String, JsonNode> added = new LinkedHashMap<>();
         rules.path(ADDED).forEach(token -> added.put(token.path(CONTENT).asText(), token));
@@ -159,7 +162,7 @@ public final class Tokenizer implements AutoCloseable {
     }
 
     /**
-     * Token ids of a text, without the special tokens that a model's template would add.
+     * Tokenizes a text without adding special tokens.
      *
      * @throws RunException if the text has a character that the vocabulary lacks
      */
@@ -168,8 +171,7 @@ public final class Tokenizer implements AutoCloseable {
     }
 
     /**
-     * Token ids of a text that stands alone, with the special tokens that the tokenizer's rules put around it, such as
-     * a beginning of sequence; most have none.
+     * Tokenizes a standalone text and adds the tokenizer's special tokens, such as BOS. Most tokenizers add none.
      *
      * @throws RunException if the text has a character that the vocabulary lacks
      */
@@ -200,7 +202,7 @@ public final class Tokenizer implements AutoCloseable {
         }
     }
 
-    /** As {@link #encode}, training the tokens that overlap a set of positions, counted in code points. */
+    /** Like {@link #encode}, with a loss mask that selects the tokens overlapping the given code point offsets. */
     MaskedTokens encodeMasked(String text, BitSet trained) {
         try {
             Encoding encoding = tokenizer.encode(text, false, false);
@@ -228,7 +230,7 @@ public final class Tokenizer implements AutoCloseable {
                 "Cannot encode '%s': %s (the tokenizer's vocabulary lacks it)", text, unknown(text, failure));
     }
 
-    /** Text of token ids, special tokens left out. */
+    /** Decodes token ids, skipping special tokens. */
     public String decode(int[] tokens) {
         return decode(tokens, true);
     }
@@ -264,17 +266,17 @@ public final class Tokenizer implements AutoCloseable {
         return controlTokens;
     }
 
-    /** The tokens that end a sequence, in order. */
+    /** Returns the stop token ids in ascending order. */
     public int[] ends() {
         return ends.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** True if a token ends a sequence; beside {@link #endOfSequence} there may be others, such as an end of turn. */
+    /** Returns whether a token is a stop token: {@link #endOfSequence} or another, such as an end-of-turn token. */
     public boolean ends(int token) {
         return ends.contains(token);
     }
 
-    /** Id of the token that fills up rows; that of the end of sequence if the tokenizer has none of its own. */
+    /** Returns the id of the padding token, or of EOS if there is none. */
     public int padding() {
         return padding.orElseGet(this::endOfSequence);
     }

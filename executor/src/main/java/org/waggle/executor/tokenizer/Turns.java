@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 
 /**
- * Finds what the assistant says in a conversation, which its template doesn't tell: a turn is what a message adds to
- * the text that the model would have been given for it. Where a template writes a message otherwise when more follows,
- * such as without its thinking, the turn is what the whole conversation has of it.
+ * Locates the assistant turns in a rendered conversation, since chat templates do not mark them. A turn is the text
+ * that a message adds to its generation prompt. If a template renders a message differently when others follow, such as
+ * without its reasoning, the version in the full conversation is used.
  *
- * @param tokenizer tokenizes piece by piece, as happens when a model generates
+ * @param tokenizer tokenizes each segment separately, as during generation
  * @param template renders a conversation
- * @param chat the conversation as the template reads it, with a reply at its end
+ * @param chat the template input, ending with a completion
  */
 record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectNode chat) {
     private static final String MESSAGES = "messages";
@@ -28,14 +28,14 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     private static final int LONGEST_END = 100;
     private static final char FIRST_PRIVATE = '\uE000';
 
-    /** A piece of the whole conversation, in characters. */
+    /** A character range in the rendered conversation. */
     private record Turn(int begin, int end) {}
 
     /**
-     * The conversation in passages, of which the first is given.
+     * Splits the conversation into context and assistant passages, starting with context.
      *
      * @param trained selects the assistant messages that count in the loss, by index from 0
-     * @throws RunException if it can't be told where the template writes a message
+     * @throws RunException if a message cannot be located in the rendered text
      */
     List<Passage> passages(IntPredicate trained) {
         JsonNode messages = chat.path(MESSAGES);
@@ -112,7 +112,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return through.substring(begin, trained) + mark + through.substring(trained, end) + mark;
     }
 
-    /** What a template writes behind the end of a turn, such as a line break, is nothing that the model says. */
+    /** Adds an assistant turn. Template text after its last stop token, such as a line break, is added as context. */
     private void addSaid(List<Passage> passages, int[] tokens) {
         int end = tokens.length;
         for (int i = 0; i < tokens.length; i++) {
@@ -134,8 +134,8 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     /**
-     * A turn that the whole has otherwise than if it were the last. What it says there is what changes when it says
-     * something else; behind that stands its end, as far as it is the one that it would have as the last.
+     * Locates a turn that renders differently in the full conversation than as the last message. Its content is the
+     * text that changes when the message is replaced. The end-of-turn text is included as far as both renderings agree.
      */
     private Turn rewritten(String whole, String before, String through, int message) {
         Turns other = new Turns(tokenizer, template, with(message, String.valueOf(unused(whole))));
@@ -148,12 +148,12 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         }
         int end = whole.length() - commonSuffix(whole, otherWhole);
         if (end <= begin || whole.substring(begin, end).equals(" ")) {
-            // Nothing of it is left, and its end alone is nothing to learn.
+            // The template dropped all content, and an end-of-turn marker alone is not worth training on.
             return new Turn(begin, begin);
         }
         int behind = commonSuffix(through, other.altered(message + 1, message));
         String last = through.substring(0, through.length() - behind);
-        // Another text behind the turn may depend on it too, such as the name of a tool that it calls.
+        // Later text may also depend on this turn, such as the name of a tool that it calls.
         if (commonSuffix(last.stripTrailing(), whole.substring(begin, end).stripTrailing()) == 0) {
             throw untold(message);
         }
@@ -165,7 +165,9 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return whole.startsWith(" ", content - 1) && !prompt.endsWith(" ") ? content - 1 : content;
     }
 
-    /** Characters of what stands behind a turn that end it, where a conversation may have an end of its own there. */
+    /**
+     * Returns the length in characters of the end-of-turn text, excluding anything that only ends a whole conversation.
+     */
     private int ending(String behind, String rest, int message) {
         int length = commonPrefix(behind, rest);
         if (length == behind.length()) {
@@ -187,7 +189,10 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         throw untold(message);
     }
 
-    /** Where the last reply begins, of which nothing may be lost: maybe with what the template itself would write. */
+    /**
+     * Returns the start of the last turn, moved back if its content overlaps the template's own text, so that none is
+     * lost.
+     */
     private int beginningOfLast(String whole, int begin) {
         JsonNode messages = chat.path(MESSAGES);
         // Whitespace is ignored: Qwen3.5's template changes it around reasoning.
@@ -218,7 +223,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return IntStream.range(0, text.length()).filter(index -> !Character.isWhitespace(text.charAt(index)));
     }
 
-    /** The conversation with something else said in a message. */
+    /** Returns a copy of the conversation with one message replaced by the given assistant text. */
     private ObjectNode with(int message, String said) {
         ObjectNode other = chat.deepCopy();
         ((ArrayNode) other.path(MESSAGES))
@@ -231,7 +236,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return other;
     }
 
-    /** A character that a text doesn't have. */
+    /** Returns a character that does not occur in the text. */
     static char unused(String text) {
         char unused = FIRST_PRIVATE;
         while (text.indexOf(unused) >= 0) {
@@ -247,7 +252,9 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                 message + 1);
     }
 
-    /** As {@link #upTo}; a template may refuse what follows if a message is another one. */
+    /**
+     * Like {@link #upTo}, for a conversation with a replaced message, which may make the template reject later ones.
+     */
     private String altered(int messages, int message) {
         try {
             return upTo(messages, false);
@@ -265,7 +272,6 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return template.apply(part.put(GENERATION, reply));
     }
 
-    /** Number of characters that both begin with. */
     private static int commonPrefix(String a, String b) {
         int length = 0;
         while (length < Math.min(a.length(), b.length()) && a.charAt(length) == b.charAt(length)) {
@@ -274,7 +280,6 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
         return length;
     }
 
-    /** Number of characters that both end with. */
     private static int commonSuffix(String a, String b) {
         int length = 0;
         while (length < Math.min(a.length(), b.length())

@@ -53,7 +53,7 @@ record Attempts(String url, int timeoutSeconds, int retries) {
      * @throws RunException if the last attempt got no complete response
      */
     HttpResponse<String> send(HttpRequest request, Seed seed) {
-        // Of the whole attempt: the client's own timeout ends with the headers of the reply.
+        // Covers the whole attempt: the client's timeout ends once the headers arrive.
         Timeout<HttpResponse<String>> attempt = Timeout.<HttpResponse<String>>builder(
                         Duration.ofSeconds(timeoutSeconds))
                 .withInterrupt()
@@ -103,7 +103,7 @@ record Attempts(String url, int timeoutSeconds, int retries) {
         return wait.compareTo(TimeLeft.here().orElse(LONGEST_WAIT)) > 0;
     }
 
-    /** Describes the status of a failed response, and why a wait that it requires was not made. */
+    /** Describes a failed response's status, and why any {@code Retry-After} was not honoured. */
     String status(HttpResponse<String> response) {
         return "status " + response.statusCode()
                 + requiredWait(response).map(this::skippedWait).orElse("");
@@ -120,7 +120,7 @@ record Attempts(String url, int timeoutSeconds, int retries) {
                 .formatted(wait.plusMillis(999).toSeconds(), why);
     }
 
-    /** Java's client throws what it was told within another exception. */
+    /** Checks the cause, because Java's HTTP client wraps the body subscriber's exception. */
     private static boolean isTooLong(@Nullable Throwable failure) {
         return failure != null && failure.getCause() instanceof LimitedBody.TooLongException;
     }

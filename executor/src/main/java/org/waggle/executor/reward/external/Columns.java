@@ -13,7 +13,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** A group as rewards outside of this JVM see it: {@code prompts}, {@code completions}, and a list for each column. */
+/** Encodes a group as JSON for external rewards: {@code prompts}, {@code completions}, and a list for each column. */
 final class Columns {
     private static final String PROMPTS = "prompts";
     private static final String COMPLETIONS = "completions";
@@ -22,7 +22,7 @@ final class Columns {
 
     private Columns() {}
 
-    /** One list for each column, one entry for each completion; what the problem brings along is repeated. */
+    /** Returns a list per column, with an entry per completion. The problem's values are repeated. */
     static ObjectNode of(Group group) {
         return of(group, Set.of());
     }
@@ -76,7 +76,7 @@ final class Columns {
         return columns;
     }
 
-    /** Returns a problem's columns in the parts of a reward's request, as lists of one value. */
+    /** Returns a problem's columns in the layout of a reward request, as single-element lists. */
     static ObjectNode row(Problem problem) {
         ObjectNode row = JsonNodeFactory.instance.objectNode();
         row.put("row", problem.extra().getOrDefault(ReservedExtra.ROW, "{}"));

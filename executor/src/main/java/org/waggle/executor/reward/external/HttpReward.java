@@ -12,8 +12,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
 /**
- * A service. A group is one POST of {@code {"prompts": […], "completions": […], "answer": […], …}}; the reply is
- * {@code {"scores": […]}}, a number for each completion.
+ * A reward computed by an HTTP server. Each group is one POST of {@code {"prompts": […], "completions": […], "answer":
+ * […], …}}. The response is {@code {"scores": […]}}, with a number for each completion.
  */
 @Doc("A remote reward: POSTs each group as JSON to a server, which returns {\"scores\": […]}.")
 public record HttpReward(
@@ -32,7 +32,7 @@ public record HttpReward(
         @Doc("Retries after a transient failure, at least 0; all within engine.component-timeout-seconds.")
         int retries)
         implements Reward {
-    /** Checks the address and the names of the headers. */
+    /** Validates the URL, header names, timeout and retries. */
     public HttpReward {
         Service.checkAddress("url", url);
         headers = new Service(url, headers, timeoutSeconds, retries).headers();

@@ -10,13 +10,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** The text of a reply that is read no further than a limit. Java's own limit came after version 17. */
+/** Reads a response body as text, and fails if it exceeds a byte limit. Java 17 has no built-in limit. */
 final class LimitedBody implements BodySubscriber<String> {
     private final BodySubscriber<String> text = BodySubscribers.ofString(StandardCharsets.UTF_8);
     private long left;
     private Flow.@Nullable Subscription subscription;
 
-    /** A reply had more bytes than the limit. */
+    /** The response exceeded the limit. */
     static final class TooLongException extends IOException {
         private static final long serialVersionUID = 1L;
     }

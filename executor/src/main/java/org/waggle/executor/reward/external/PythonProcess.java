@@ -32,7 +32,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.executor.guard.Background;
 import org.waggle.executor.model.ModelHost;
 
-/** A running {@code worker.py}: each line in and out is the number of a request, a blank and JSON. */
+/** A running {@code worker.py}. Each request or response is one line: a request id, a space and JSON. */
 final class PythonProcess {
     private static final Optional<ModelHost> HOST = ModelHost.provided();
     private static final int KEPT_LINES = 3;
@@ -229,7 +229,7 @@ final class PythonProcess {
         children.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** The end of what it wrote to standard error, for messages; empty if it wrote nothing. */
+    /** Returns the tail of its standard error, for messages; empty if there is none. */
     String lastErrors() throws InterruptedException {
         listener.join(1000);
         synchronized (errors) {
@@ -250,7 +250,7 @@ final class PythonProcess {
                 }
             }
         } catch (IOException e) {
-            // The process is gone, and with it the rest of what it wrote.
+            // The process has exited, and its remaining output is lost.
             return;
         }
     }

@@ -17,10 +17,10 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
 /**
- * A function in a file of Python. It runs in a process of its own, one in each executor, that is started when it is
- * first asked, and again when it has died or was too slow. Unlike a {@link TrlReward} it receives text: the keywords
- * {@code prompts}, {@code completions}, {@code answer} and the problem's other columns, each a list with an entry for
- * each completion of a group, and returns a list of numbers. It gets only the keywords that its signature takes.
+ * A reward function in a Python file. Each executor runs it in a subprocess, which starts on first use and restarts
+ * after a crash or timeout. Unlike a {@link TrlReward}, it receives text: the keyword arguments {@code prompts},
+ * {@code completions}, {@code answer} and the problem's other columns, each a list with an entry per completion of a
+ * group. It gets only the keywords that its signature accepts, and returns a list of numbers.
  */
 @Doc("A Python function f(prompts, completions, answer, **columns) that takes lists of strings and returns a list"
         + " of numbers.")

@@ -10,7 +10,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/** What comes back: {@code {"scores": [...]}} or {@code {"error": "..."}}. */
+/** Parses an external reward's response: {@code {"scores": [...]}} or {@code {"error": "..."}}. */
 final class Reply {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -20,9 +20,9 @@ final class Reply {
     private Reply() {}
 
     /**
-     * The scores of a reply. What isn't a number is NaN, which whoever asked refuses by name.
+     * Returns the scores in a response. Non-numeric entries become NaN, which is rejected later with the reward's name.
      *
-     * @param from who replied, for messages
+     * @param from the function or server, for messages
      */
     static Scores parse(String from, String text) {
         JsonNode reply;

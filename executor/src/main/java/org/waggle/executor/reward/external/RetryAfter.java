@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How long a service wants to be left alone: its header {@code Retry-After}, in seconds or as a date (RFC 9110,
- * 10.2.3), or OpenAI's more precise {@code retry-after-ms}. A date is compared with the reply's own, as clocks differ.
- * What can't be read, or is over, asks for nothing.
+ * Parses the {@code Retry-After} header, in seconds or as a date (RFC 9110, 10.2.3), or OpenAI's more precise
+ * {@code retry-after-ms}. A date is compared with the response's {@code Date} header, to allow for clock skew. Invalid
+ * values and past dates are ignored.
  */
 final class RetryAfter {
     private static final String NAME = "Retry-After";
     /** Whole seconds by the standard; some services send fractions. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}(?:\\.[0-9]{1,9})?");
 
-    /** The form of today and the two that recipients must still know (RFC 9110, 5.6.7). */
+    /** The current HTTP date format, and the two obsolete ones that recipients must accept (RFC 9110, 5.6.7). */
     private static final List<DateTimeFormatter> DATES = List.of(
             DateTimeFormatter.RFC_1123_DATE_TIME,
             DateTimeFormatter.ofPattern("EEEE, dd-MMM-yy HH:mm:ss 'GMT'", Locale.ENGLISH)
@@ -31,7 +31,7 @@ final class RetryAfter {
 
     private RetryAfter() {}
 
-    /** The wait that the headers of a reply ask for, longer than nothing. */
+    /** Returns the delay that the response headers request, if it is positive. */
     static Optional<Duration> of(HttpHeaders headers) {
         String asked = headers.firstValue(NAME).orElse("").strip();
         return number(headers.firstValue("retry-after-ms").orElse("").strip(), 1)
@@ -55,7 +55,7 @@ final class RetryAfter {
             try {
                 return Optional.of(form.parse(text, Instant::from));
             } catch (DateTimeException e) {
-                // The next form.
+                // Try the next format.
             }
         }
         return Optional.empty();

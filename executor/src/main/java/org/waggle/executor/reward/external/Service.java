@@ -34,7 +34,7 @@ import org.waggle.common.failure.Secrets;
  * @param retries further attempts after a transient failure, at least 0
  */
 public record Service(String url, Map<String, String> headers, int timeoutSeconds, int retries) {
-    /** The most bytes that are read of a server's response. */
+    /** Maximum size of a response body in bytes. */
     public static final int MAX_RESPONSE_SIZE = 1 << 24;
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
@@ -42,7 +42,7 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
     private static final Set<Integer> REJECTED_CREDENTIALS = Set.of(401, 403);
     private static final int SHOWN = 400;
 
-    /** Sorts the headers, and checks all but the address. */
+    /** Sorts the headers, and validates everything except the URL. */
     public Service {
         headers = Collections.unmodifiableMap(new TreeMap<>(headers));
         headers.keySet().forEach(Service::checkHeader);
@@ -171,7 +171,7 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         });
     }
 
-    /** The messages never have the value, which may be a secret. */
+    /** Expands and sets a header. Error messages omit its value, which may be a secret. */
     private void add(HttpRequest.Builder request, String header, String value) {
         String filled = VARIABLE.matcher(value)
                 .replaceAll(match -> Matcher.quoteReplacement(environment(match.group(1), "header " + header)));

@@ -1,4 +1,4 @@
-/** Rewards that a user brings: a class of a jar, a function in Python, a service. */
+/** User-supplied rewards: Java classes, Python functions and HTTP servers. */
 @NullMarked
 package org.waggle.executor.reward.external;
 

@@ -8,16 +8,16 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Seed;
 
 /**
- * Completions that a judge sees together, and how often it is asked about them.
+ * The completions shown to an LLM judge in one prompt.
  *
- * @param places of the completions in their group, from 0, in the order in which they are shown
- * @param votes how often, at least 1
- * @param seed of the judge's draws
+ * @param places zero-based indices of the judged texts, in display order
+ * @param votes number of verdicts to sample, at least 1
+ * @param seed the judge's sampling seed
  */
 record Ballot(List<Integer> places, int votes, Seed seed) {
-    /** All completions together, in another order for each vote: judges favour places. */
+    /** Returns one ballot per vote, each with all completions, shuffled to counter position bias. */
     static List<Ballot> together(Group group, int votes, Seed seed) {
-        // The rounds of a step are judged one by one, with the same seed.
+        // A step's sampling rounds are judged separately but share a seed, so derive one each.
         Seed round = seed.at(
                 group.completions().stream().mapToInt(Completion::sample).min().orElse(0));
         return IntStream.range(0, votes)

@@ -12,13 +12,11 @@ import org.waggle.common.data.Seed;
 import org.waggle.executor.gradient.Steps;
 
 /**
- * What of a group's completions a judge is asked about: each whole, or, where steps are judged, up to the end of each
- * of its steps.
+ * The texts to judge for a group: whole completions or, for step-level judging, the prefix that ends at each step.
  *
- * @param group of the completions
- * @param texts of all completions, one after the other, [beginnings]
- * @param counts how many each completion has, [completions], at least 1
- * @param areSteps whether they are judged as steps
+ * @param texts the texts of all completions in order, [prefixes]
+ * @param counts number of texts per completion, [completions], each at least 1
+ * @param areSteps whether judging is step-level
  */
 record Beginnings(Group group, List<String> texts, int[] counts, boolean areSteps) {
     static Beginnings of(Group group, Steps steps) {
@@ -32,7 +30,7 @@ record Beginnings(Group group, List<String> texts, int[] counts, boolean areStep
                 !steps.separator().isEmpty());
     }
 
-    /** Each alone; its draws are keyed by its sample and step, so that they don't depend on the others. */
+    /** Returns one ballot per text, seeded by sample and step so that it is independent of the others. */
     List<Ballot> ballots(int votes, Seed seed) {
         List<Ballot> ballots = new ArrayList<>();
         for (int place = 0; place < counts.length; place++) {
@@ -45,7 +43,7 @@ record Beginnings(Group group, List<String> texts, int[] counts, boolean areStep
         return ballots;
     }
 
-    /** The scores of the completions, given those of all texts: a completion is as good as its worst step. */
+    /** Reduces the texts' scores to one per completion: the minimum over its steps. */
     Scores whole(Scores ofTexts) {
         if (!areSteps) {
             return ofTexts;
@@ -57,7 +55,7 @@ record Beginnings(Group group, List<String> texts, int[] counts, boolean areStep
         for (int place = 0; place < counts.length; place++) {
             Scores own = ofTexts.at(IntStream.range(from, from + counts[place]).toArray());
             steps[place] = own.values();
-            // Without one of its steps' scores a completion has none.
+            // NaN if any step has no score.
             least[place] = DoubleStream.of(steps[place]).min().orElseThrow();
             remarks.add(joined(own.remarks()));
             from += counts[place];

@@ -9,13 +9,13 @@ import org.waggle.executor.task.PromptTemplate;
 import org.waggle.executor.tokenizer.Transcript;
 
 /**
- * What a judge is told.
+ * Builds an LLM judge's prompts.
  *
- * @param question what it is to decide
- * @param template the whole text, with places for the parts; empty for the usual one
- * @param criteriaTemplate how it is asked for criteria, likewise
- * @param showsAnswer whether it sees the reference answer
- * @param reasoning what it writes before the verdict
+ * @param question what the judge should evaluate
+ * @param template prompt template with placeholders; empty for the built-in one
+ * @param criteriaTemplate template that requests a rubric; empty for the built-in one
+ * @param showsAnswer whether the judge sees the ground truth
+ * @param reasoning style of the reasoning before the verdict
  */
 record JudgePrompt(
         String question, String template, String criteriaTemplate, boolean showsAnswer, Reasoning reasoning) {
@@ -32,7 +32,7 @@ record JudgePrompt(
         What must a good reply have? List the few points that decide, one a line. Write no reply yourself.\
         """);
 
-    /** Requires that a template has places for what it must say. */
+    /** Validates the question and the templates' placeholders. */
     void check(boolean hasCriteria) {
         Check.that(!question.isBlank(), QUESTION, "''", "must state what the LLM judge should evaluate");
         if (!template.isEmpty()) {
@@ -58,25 +58,25 @@ record JudgePrompt(
                 hasCriteria ? "must contain {prompt}" : "must be empty when criteria is false");
     }
 
-    /** The question what a good reply has, which shows none. */
+    /** Returns the prompt that requests a rubric. It shows no completions. */
     String forCriteria(Problem problem) {
         return (criteriaTemplate.isEmpty() ? FOR_CRITERIA : new PromptTemplate(criteriaTemplate))
                 .filled(Map.of(QUESTION, question, PROMPT, Transcript.of(problem)));
     }
 
     /**
-     * The question about completions.
+     * Returns the prompt for judging completions.
      *
-     * @param criteria what a good reply has; empty if nobody said
-     * @param line what the reply must end with
+     * @param criteria the rubric; empty for none
+     * @param line the required last line of the response
      */
     String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
-        // A template has its own request for reasons, unless the recipe names a style.
+        // A custom template requests reasoning itself, unless the recipe sets a style.
         boolean isBare = !template.isEmpty() && reasoning == Reasoning.BRIEF;
         return of(problem, completions, criteria, isBare ? line.wanted() : reasoning.instruction(line));
     }
 
-    /** The same with any instruction on the format of the response. */
+    /** Returns the judging prompt with a custom instruction on the response format. */
     String of(Problem problem, List<String> completions, String criteria, String instruction) {
         String answer = showsAnswer ? problem.answer() : "";
         if (template.isEmpty()) {

@@ -26,13 +26,13 @@ import org.waggle.executor.reward.external.Service;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
 
 /**
- * A language model that is asked about completions and answers in words, of which the last line is the verdict: with
- * {@code n} votes v that can be read, the score is {@code (v₁ + … + vₙ) / n}, in [0, 1].
+ * An LLM judge, whose response ends with a verdict line. With {@code n} parseable votes v, the score is {@code (v₁ + …
+ * + vₙ) / n}, in [0, 1].
  *
- * <p>Papers: with {@code compares} and {@code votes} DeepSeek-GRM (arXiv:2504.02495), which sums grades from 1 to 10
- * over votes that see the replies in different orders; with {@code criteria} OpenRubrics (arXiv:2510.07743), where a
- * model first writes a rubric. Here the sum is a mean. {@link Critiques} and {@link ContrastiveRubrics} generate the
- * training data of such judges.
+ * <p>Papers: {@code compares} and {@code votes} follow DeepSeek-GRM (arXiv:2504.02495), which sums grades from 1 to 10
+ * over votes with shuffled completions; here they are averaged. {@code criteria} follows OpenRubrics
+ * (arXiv:2510.07743), where a model first writes a rubric. {@link Critiques} and {@link ContrastiveRubrics} generate
+ * training data for such judges.
  */
 @Doc("An LLM judge: prompts a language model for a yes/no verdict or a grade on each completion.")
 public record JudgeReward(
@@ -166,13 +166,13 @@ public record JudgeReward(
         Check.that(threads >= 1, "threads", threads, "must be >= 1");
     }
 
-    /** A variable of a chat template. */
+    /** Parses the JSON value of a chat template variable. */
     static JsonNode json(String name, String json) {
         JsonNode value = JSON.missingNode();
         try {
             value = JSON.readTree(json);
         } catch (JsonProcessingException e) {
-            // Told below.
+            // Reported below.
         }
         Check.that(
                 !value.isMissingNode(), "variables." + name, json, "must be JSON, such as \"false\" or '\"a text\"'");

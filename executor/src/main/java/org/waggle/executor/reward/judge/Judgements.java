@@ -22,16 +22,15 @@ import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.task.DerivedTask;
 
 /**
- * What a judge in words is asked about replies whose verdict is known: for training it, or for letting a policy judge
- * too. The text is the one that the reward {@code judge} writes, the answer is the verdict alone.
+ * Turns labelled completions into training problems for an LLM judge, or for a policy that also judges. The prompt is
+ * that of the reward {@code judge}, and the ground truth is just the verdict.
  *
- * <p>Some questions show only how a reply begins, and the answer is that it is wrong: a judge that has never seen
- * replies without content says yes to them. Paper: One Token to Fool LLM-as-a-Judge (arXiv:2507.08794), whose Master-RM
- * learns from 20,000 such beginnings beside 160,000 whole replies.
+ * <p>Some examples are truncated to their opening and labelled incorrect, because judges otherwise accept completions
+ * without content. Paper: One Token to Fool LLM-as-a-Judge (arXiv:2507.08794), whose Master-RM trains on 20,000 such
+ * openings and 160,000 full completions.
  *
- * <p>A judge that writes criteria first learns that too: half of its questions ask for those that the problem has in
- * its column {@code criteria}, the others show them with the replies. Paper: OpenRubrics (arXiv:2510.07743), which
- * trains a model for either.
+ * <p>If the judge writes rubrics, half of the problems request the rubric in the column {@code criteria}, and the rest
+ * show it with the completions. Paper: OpenRubrics (arXiv:2510.07743), which trains a separate model for each.
  */
 @Doc("Training data for an LLM judge: turns labelled completions into judge prompts with the correct verdict"
         + " as ground truth.")
@@ -50,7 +49,7 @@ public record Judgements(
     private static final String CRITERIA = "criteria";
     private static final Pattern SENTENCE = Pattern.compile("[.](?=\\s)|。(?!$)|(?=\\n)");
 
-    /** Checks the judge and the share. */
+    /** Validates the judge's type and the truncated fraction. */
     public Judgements {
         JudgeReward.of(judge);
         Check.that(beginnings >= 0 && beginnings <= 1, "beginnings", beginnings, "must be in [0, 1]");
@@ -99,7 +98,7 @@ public record Judgements(
                 : judged(problem, task.labelledReply(problem, own.at("reply")), own);
     }
 
-    /** The whole reply, or, for a judge of steps, the reply up to one of them. */
+    /** Builds an example from a whole completion, its opening or, for a step-level judge, a random prefix of steps. */
     private Problem judged(Problem problem, LabelledReply reply, Seed seed) {
         if (asked().separator().isEmpty() && seed.at("beginning").uniform() < beginnings) {
             return asked(problem, List.of(beginning(reply.text())), 0);
@@ -121,7 +120,7 @@ public record Judgements(
                 : asked(problem, List.of(pair.rejected(), pair.chosen()), 0, 1);
     }
 
-    /** The question about replies, whose scores are known. */
+    /** Returns a judging problem whose ground truth is the verdict for the given scores. */
     private Problem asked(Problem problem, List<String> replies, double... scores) {
         LabelledQuestion question =
                 LabelledQuestion.of(asked(), problem, replies, asked().criteria() ? criteria(problem) : "", scores);
@@ -139,7 +138,7 @@ public record Judgements(
         return criteria;
     }
 
-    /** The first of several sentences; half of a single one. */
+    /** Returns the first sentence, or the first half if there is only one sentence. */
     static String beginning(String reply) {
         String text = reply.strip();
         Matcher end = SENTENCE.matcher(text);

@@ -12,11 +12,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.CollectedRollout;
 
-/**
- * A model that is open in this process. All questions are decoded together, with continuous batching.
- *
- * @param model which one
- */
+/** Generates with a model loaded in this process. All prompts are decoded together, with continuous batching. */
 record LocalGenerator(JudgeModel model) implements TextGenerator {
 
     @Override

@@ -13,7 +13,7 @@ import org.waggle.executor.policy.ModelSpec;
 
 /** Describes the language model or classifier that a reward declares with {@link org.waggle.common.spi.Resource}. */
 public interface ModelJudge extends Reward {
-    /** The model that is opened in each process that scores; none if a server has it. */
+    /** Returns the model that each scoring process loads; empty if it runs on a server. */
     Optional<JudgeModel> asked();
 
     /**

@@ -107,23 +107,23 @@ public record ModelReward(
         LOG_PROBABILITY
     }
 
-    /** How the model is given a problem. */
+    /** The model's prompt format. */
     public enum Prompting {
-        /** As its run had it; else by its chat template if it has one. */
+        /** The format that it was trained with, else its chat template if it has one. */
         AUTO,
-        /** By its chat template. */
+        /** The model's chat template. */
         CHAT,
-        /** The text of problem and reply as it is. */
+        /** The prompt and completion as plain text. */
         PLAIN
     }
 
-    /** How the values of several heads become one. */
+    /** How the scores of several heads are aggregated. */
     public enum Heads {
         /** The mean of an ensemble; a classifier with several labels is rejected. */
         AUTO,
         /** Their mean. */
         MEAN,
-        /** The lowest: what is liked by some alone gains nothing. */
+        /** The minimum, so a completion must score well with every head. */
         LEAST,
         /** Their standard deviation. */
         DEVIATION,
@@ -140,15 +140,15 @@ public record ModelReward(
         }
     }
 
-    /** How the values of several steps become one. */
+    /** How a process reward model's step scores are aggregated. */
     public enum OfSteps {
-        /** A reply is as good as its worst step. */
+        /** The minimum. */
         LEAST,
         /** Their mean. */
         MEAN,
-        /** The last, which has seen all. */
+        /** The last step's score, which is conditioned on all steps. */
         LAST,
-        /** The share of steps that are rather right than wrong, above 0. */
+        /** The fraction of steps that score above 0, and so are more likely correct than not. */
         SHARE,
         /** The product of σ(value): the probability that all are right, if they are independent. */
         PRODUCT,

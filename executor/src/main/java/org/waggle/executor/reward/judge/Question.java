@@ -3,10 +3,10 @@ package org.waggle.executor.reward.judge;
 import org.waggle.common.data.Seed;
 
 /**
- * Something that a language model is asked.
+ * A generation request to a language model.
  *
- * @param text what it is told
- * @param replies how many replies are wanted, at least 1
- * @param seed of their draws; reply i has its own below it
+ * @param text the prompt
+ * @param replies number of responses to sample, at least 1
+ * @param seed sampling seed, from which each response's seed is derived
  */
 record Question(String text, int replies, Seed seed) {}

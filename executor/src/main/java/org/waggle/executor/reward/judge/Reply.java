@@ -1,15 +1,15 @@
 package org.waggle.executor.reward.judge;
 
 /**
- * What a language model replied.
+ * A language model's response.
  *
- * @param text its words; empty if there are none
- * @param flaw why they don't count, a sentence for a person; empty if they do
+ * @param text the generated text; may be empty
+ * @param flaw user-facing reason why the response is unusable; empty if it is usable
  */
 record Reply(String text, String flaw) {
     private static final String THOUGHT = "</think>";
 
-    /** A reply that counts, unless it was cut off: its last line is no verdict then. */
+    /** Returns a response, marked unusable if it was truncated: its last line is then not a verdict. */
     static Reply of(String text, boolean isCut, int maxTokens) {
         return new Reply(
                 text,
@@ -19,7 +19,7 @@ record Reply(String text, String flaw) {
                         : "");
     }
 
-    /** What it says once it has thought. */
+    /** Returns the text after any reasoning block. */
     String said() {
         int thought = text.lastIndexOf(THOUGHT);
         return (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();

@@ -19,18 +19,20 @@ import org.waggle.executor.guard.Background;
 import org.waggle.executor.reward.external.Service;
 
 /**
- * A model served by OpenAI's chat completions API, which vLLM, SGLang, llama.cpp and Ollama also implement. Each reply
- * is one request; a failed request becomes a reply with a flaw.
+ * A model served by OpenAI's chat completions API, which vLLM, SGLang, llama.cpp and Ollama also implement. Each
+ * response takes one request; a failed request yields a response marked as unusable.
  *
  * @param service the server
  * @param requests builds the request bodies
- * @param concurrency most requests in flight from this JVM, over all lanes and rewards with this URL and limit
+ * @param concurrency maximum requests in flight from this JVM, over all lanes and rewards with this URL and limit
  */
 record ServedGenerator(Service service, ChatRequests requests, int concurrency) implements TextGenerator {
     private static final Logger LOG = LoggerFactory.getLogger(ServedGenerator.class);
     private static final Map<Limit, ExecutorService> POOLS = new ConcurrentHashMap<>();
 
-    /** Saves later requests the rejected attempt; the request that succeeds is the same either way. */
+    /**
+     * Fields that the server has rejected, so later requests skip the failing attempt. The final request is the same.
+     */
     private static final Map<ServedGenerator, Set<RejectedField>> REJECTED = new ConcurrentHashMap<>();
 
     private record Limit(String url, int concurrency) {}

@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 
-/** Counts a judge's votes: the score of a completion is the mean of the votes that can be read. */
+/** Aggregates an LLM judge's votes. A completion's score is the mean of its parseable votes. */
 final class Tally {
-    /** Characters of a judge's words that the table of samples keeps of each completion, about. */
+    /** Approximate limit on the judge's output per completion in the rollouts table, in characters. */
     private static final int KEPT = 8000;
 
     private final int votes;
@@ -37,7 +37,7 @@ final class Tally {
         return new Scores(none, new double[completions][0], Collections.nCopies(completions, new Remark("", failure)));
     }
 
-    /** Counts a reply for the completions that were shown, which puts them back in their own order. */
+    /** Records one response's verdicts, mapping them from display order back to the original order. */
     void add(Ballot ballot, Reply reply, VerdictLine line) {
         Optional<double[]> scores = line.scores(reply);
         for (int shown = 0; shown < ballot.places().size(); shown++) {
@@ -53,7 +53,7 @@ final class Tally {
         }
     }
 
-    /** The end of a long text, as the verdict is there. */
+    /** Truncates a long text from the left, because the verdict is at the end. */
     private String kept(String text) {
         int most = KEPT / votes;
         if (text.length() <= most) {
@@ -64,9 +64,9 @@ final class Tally {
     }
 
     /**
-     * The scores, with the judge's words; where no vote can be read there is none.
+     * Returns the scores with the judge's responses. A completion without a parseable vote scores NaN.
      *
-     * @param criteria what the judge went by, in its words; empty for nothing
+     * @param criteria the judge's rubric; empty for none
      */
     Scores scores(String criteria) {
         double[] scores = new double[sums.length];

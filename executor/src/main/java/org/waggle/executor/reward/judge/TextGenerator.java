@@ -4,15 +4,12 @@ import java.util.List;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 
-/** A language model that is asked questions, wherever it runs. */
+/** Generates text with a local or served language model. */
 interface TextGenerator {
-    /**
-     * Its replies, [questions][replies], in their order. The same questions have the same replies, as far as the model
-     * is ours.
-     */
+    /** Returns the responses in order, [questions][responses]. Deterministic for a local model. */
     List<List<Reply>> replies(List<Question> questions, SamplingSettings settings);
 
-    /** Returns one reply. */
+    /** Generates a single response. */
     default Reply reply(String prompt, Seed seed, SamplingSettings settings) {
         return replies(List.of(new Question(prompt, 1, seed)), settings).get(0).get(0);
     }

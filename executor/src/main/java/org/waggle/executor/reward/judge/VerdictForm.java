@@ -9,18 +9,18 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** What a judge says in the end, and which score that is. */
+/** The format of an LLM judge's verdict, and its mapping to a score. */
 public sealed interface VerdictForm extends Component {
-    /** What is wanted, as the judge is told. */
+    /** Describes the format for the judge's prompt. */
     String wanted();
 
-    /** The score of a verdict, in [0, 1]; none for anything else. */
+    /** Returns a verdict's score in [0, 1]; empty if the text is not a valid verdict. */
     OptionalDouble score(String verdict);
 
-    /** The verdict whose score is nearest to one in [0, 1]. */
+    /** Returns the verdict closest to a score in [0, 1]. */
     String verdict(double score);
 
-    /** Right or wrong. */
+    /** A binary verdict. */
     @Doc("A binary verdict: yes scores 1, no scores 0.")
     record YesNo() implements VerdictForm {
         @Override
@@ -44,10 +44,10 @@ public sealed interface VerdictForm extends Component {
     }
 
     /**
-     * A whole number g in a range, which scores {@code (g - from) / (to - from)}.
+     * An integer grade g, which scores {@code (g - from) / (to - from)}.
      *
-     * @param from the worst
-     * @param to the best
+     * @param from the worst grade
+     * @param to the best grade
      */
     @Doc("An integer grade, scaled linearly to [0, 1].")
     record Grade(

@@ -9,16 +9,16 @@ import java.util.stream.DoubleStream;
 import org.waggle.common.failure.OneLine;
 
 /**
- * The line that an LLM judge is instructed to end with: its verdicts, with commas between them. {@link VerdictText}
- * also finds them in the other forms that models commonly write.
+ * The line of comma-separated verdicts that an LLM judge is instructed to end with. {@link VerdictText} also finds
+ * verdicts in the other forms that models commonly write.
  *
- * @param form what a verdict is
+ * @param form the format of each verdict
  * @param completions how many are judged at once, at least 1
  */
 record VerdictLine(VerdictForm form, int completions) {
     private static final int SHOWN = 80;
 
-    /** What the judge is told of it. */
+    /** Returns the format instruction for the judge's prompt. */
     String wanted() {
         return "End with a line that has only " + content();
     }
@@ -36,7 +36,7 @@ record VerdictLine(VerdictForm form, int completions) {
         return DoubleStream.of(scores).mapToObj(form::verdict).collect(Collectors.joining(", "));
     }
 
-    /** Returns the scores of a reply, [completions]; empty if a verdict is missing, invalid or contradicted. */
+    /** Returns the scores in a response, [completions]; empty if a verdict is missing, invalid or contradicted. */
     Optional<double[]> scores(Reply reply) {
         if (!reply.flaw().isEmpty()) {
             return Optional.empty();
@@ -66,7 +66,7 @@ record VerdictLine(VerdictForm form, int completions) {
         return Optional.of(scores);
     }
 
-    /** Why a reply gives no scores, a sentence. */
+    /** Returns a message that explains why a response has no scores. */
     String objection(Reply reply) {
         String last = last(reply);
         String shown = last.length() <= SHOWN ? last : "…" + last.substring(last.length() - SHOWN);

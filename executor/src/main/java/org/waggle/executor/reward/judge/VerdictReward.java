@@ -12,11 +12,11 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * Whether a judge in words is right: its last line has the verdict that is the problem's answer. Of several replies
- * each that is better must have a higher verdict than each that is worse; how much higher is the judge's own affair.
+ * Scores 1 if an LLM judge's verdict matches the ground truth. When it judges several completions, only the ranking
+ * matters: each better one must be graded above each worse one.
  *
- * <p>Paper: the accuracy reward of DeepSeek-GRM (arXiv:2504.02495), with 0 in place of -1, which group-relative
- * advantages don't tell apart.
+ * <p>Paper: the accuracy reward of DeepSeek-GRM (arXiv:2504.02495), with 0 in place of -1, which is equivalent under
+ * normalized group-relative advantages.
  */
 @Doc("Returns 1 if the completion ends with the correct verdict, else 0. Trains an LLM judge on the"
         + " judgements task.")

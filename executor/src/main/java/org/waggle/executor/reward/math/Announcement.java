@@ -5,27 +5,27 @@ import com.google.re2j.Pattern;
 import java.util.List;
 import java.util.Optional;
 
-/** The answer that a text announces: {@code The answer is 5, since …}. */
+/** Extracts an answer introduced by an announcement, as in {@code The answer is 5, since …}. */
 final class Announcement {
     private static final String ANSWER = "answer";
 
-    /** The word answer with what makes an announcement of it; {@code To answer this, we add …} is none. */
+    /** Matches announcements such as {@code answer is}, but not {@code To answer this, we add …}. */
     private static final Pattern ANNOUNCED = Pattern.compile("(?is)^answers?(?:"
             + "(?:\\s+(?:to|of|for)\\b[^.\\n]{0,100}?)?\\s+(?:is|are|(?:will|would|should|must) be|equals)\\b"
             + "|[\\s*_]*[:=]|[*#_ ]*\\n)");
 
     private static final Pattern FINAL = Pattern.compile("(?is)^answer[^.]{0,100}? is\\b");
 
-    /** What may stand between the announcement and the answer. */
+    /** Filler allowed between the announcement and the answer. */
     private static final Pattern DIRECT = Pattern.compile("(?i)[\\s:*_#\"'(]*"
             + "(?:(?:is|are|about|approximately|exactly|simply|just|equal to|therefore|thus|[a-z]\\s*=)[\\s:*_(]*)*");
 
     private static final Pattern LINE = Pattern.compile("^[\\s:*_\"']*([^\\n]*?)[\\s.!*_\"']*(?:\\n|$)");
 
-    /** A calculation that goes on behind a number. */
+    /** Matches a calculation that continues after a number. */
     private static final Pattern CONTINUED = Pattern.compile("^\\s*(?:=|[-+*/×÷x]\\s*\\\\?[$(]?\\s*[0-9])");
 
-    /** Characters between the announcement and the answer. */
+    /** Maximum number of characters between the announcement and the answer. */
     private static final int FARTHEST = 100;
 
     private static final int LONGEST = 150;
@@ -33,26 +33,26 @@ final class Announcement {
 
     private Announcement() {}
 
-    /** The first answer behind the last announcement. */
+    /** Returns the first answer after the last announcement. */
     static Optional<MathExpression> in(String text, List<Candidate> candidates) {
         int end = last(text);
         return end < 0 ? Optional.empty() : AnswerFinder.bare(line(text, end)).or(() -> behind(text, end, candidates));
     }
 
-    /** What is announced in a text without numbers; all of it if nothing is. */
+    /** Returns the announced answer of a text without numbers, or the whole text if none is announced. */
     static String words(String text) {
         int end = last(text);
         String announced = end < 0 ? "" : line(text, end);
         return announced.isEmpty() ? Latex.withoutStop(text) : announced;
     }
 
-    /** The line from a place on, without what only ends a sentence or is there for the eye. */
+    /** Returns the line that starts at an index, without surrounding punctuation or Markdown emphasis. */
     private static String line(String text, int from) {
         Matcher line = LINE.matcher(text.substring(from, Math.min(text.length(), from + 2 * LONGEST)));
         return line.find() ? line.group(1) : "";
     }
 
-    /** Where the last announcement ends; -1 if there is none. */
+    /** Returns the end index of the last announcement, or -1. */
     private static int last(String text) {
         int from = text.length();
         for (int i = 0; i < MOST; i++) {
@@ -76,7 +76,7 @@ final class Announcement {
         return at;
     }
 
-    /** Where an announcement ends that begins at a place; -1 if none does. */
+    /** Returns the end index of the announcement that starts at {@code at}, or -1. */
     private static int announced(String text, int at) {
         String window = text.substring(at, Math.min(text.length(), at + LONGEST));
         boolean isFinal = text.regionMatches(true, at - 6, "final ", 0, 6);
@@ -89,8 +89,8 @@ final class Announcement {
     }
 
     /**
-     * What is announced at once, or else in a last sentence. {@code Answer: First, we …} announces a solution, which
-     * has its answer at the end.
+     * Returns the next candidate if it directly follows the announcement, or if no later line has one. {@code Answer:
+     * First, we …} introduces a worked solution, whose answer comes at the end.
      */
     private static Optional<MathExpression> behind(String text, int end, List<Candidate> candidates) {
         List<Candidate> near = candidates.stream()

@@ -10,18 +10,18 @@ import org.waggle.executor.reward.AnswerTag;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
 /**
- * Finds the final answer in a text behind its thinking, in this order: the last box; the last line that GSM8K's
- * {@code ####} begins; the text itself if it is nothing but mathematics; what is announced as the answer; the last
- * formula or number; the text as words. Of a text of more than 10,000 characters that many are read. All patterns here
- * and in what it asks are RE2's, since the text is the policy's.
+ * Extracts the final answer that follows any reasoning block. It tries, in order: the last box; the last line that
+ * starts with GSM8K's {@code ####}; the whole text if it is only math; an announced answer; the last formula or number;
+ * the text as plain words. At most 10,000 characters are read. The search uses RE2 patterns, because policy output is
+ * untrusted.
  */
 final class AnswerFinder {
     private static final Pattern MARKED = Pattern.compile("(?m)^[ \\t]*####[ \\t]*(\\S[^\\n]*)$");
 
-    /** {@code A: 42}. */
+    /** A leading label, as in {@code A: 42}. */
     private static final Pattern LABEL = Pattern.compile("^[A-Za-z]{1,10}:\\s+");
 
-    /** Characters of a text that are read. */
+    /** Maximum number of characters to search. */
     private static final int LONGEST = 10_000;
 
     private static final String THOUGHT = "</think>";
@@ -29,16 +29,16 @@ final class AnswerFinder {
 
     private AnswerFinder() {}
 
-    /** The part of a text that answers: behind the thinking, and in the last answer tag. */
+    /** Returns the text after any reasoning block, narrowed to the last answer tag if there is one. */
     static String answering(String text) {
-        // A prompt may have opened the thinking, so that only its end is in the text.
+        // The opening tag may be in the prompt, so look only for the closing one.
         int thought = text.lastIndexOf(THOUGHT);
         String behind = thought < 0 ? text : text.substring(thought + THOUGHT.length());
         String said = behind.isBlank() ? text : behind;
         return AnswerTag.last(said).orElse(said).strip();
     }
 
-    /** What the answering part of a text says in the end. */
+    /** Finds and parses the final answer in a result of {@link #answering}. */
     static MathExpression find(String text) {
         String answer = WrittenNumbers.inDigits(end(text)).strip();
         return Boxes.last(answer)
@@ -48,7 +48,7 @@ final class AnswerFinder {
                 .orElseGet(() -> new Words(Announcement.words(answer)));
     }
 
-    /** Where the answer of a long text is: around its last box, or at its end. */
+    /** Truncates a long text to a window around its last box, or else to its end. */
     private static String end(String text) {
         if (text.length() <= LONGEST) {
             return text;
@@ -60,7 +60,7 @@ final class AnswerFinder {
         return text.substring(start, Math.min(text.length(), start + LONGEST));
     }
 
-    /** Behind the last {@code ####}, unless that is a heading. */
+    /** Parses the last {@code ####} line that is not a Markdown heading. */
     private static Optional<MathExpression> marked(String text) {
         Optional<MathExpression> last = Optional.empty();
         Matcher line = MARKED.matcher(text);
@@ -73,7 +73,7 @@ final class AnswerFinder {
         return last;
     }
 
-    /** What a text says that is nothing but mathematics; empty if it isn't. */
+    /** Parses a text that contains only math; empty for any other text. */
     static Optional<MathExpression> bare(String text) {
         String expression =
                 Remarks.withoutCheck(LABEL.matcher(Latex.withoutStop(text)).replaceFirst(""));

@@ -6,19 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The boxes of a text, in which LaTeX puts its answer. */
+/** Extracts answers from LaTeX {@code \boxed} and {@code \fbox} commands. */
 final class Boxes {
-    /** Longer ones aren't read. */
+    /** Maximum length of a box in characters; longer ones are ignored. */
     private static final int LONGEST = 2000;
 
     private static final Pattern BOX = Pattern.compile("\\\\f?boxe?d?\\{");
 
-    /** What may stand behind a box without changing what it says. */
+    /** Whitespace, punctuation and delimiters that may follow a final box. */
     private static final Pattern ENDING = Pattern.compile("(?:[\\s$.*]|\\\\[)\\]])*");
 
     private Boxes() {}
 
-    /** What is in the only box of a text that ends with it; empty if there is none such. */
+    /** Returns the box's content if the text has exactly one box and ends with it. */
     static Optional<String> only(String text) {
         Matcher box = BOX.matcher(text);
         if (!box.find()) {
@@ -32,7 +32,7 @@ final class Boxes {
                 : Optional.empty();
     }
 
-    /** The last box, with those before it that are joined to it. */
+    /** Parses the last box, along with any earlier ones in the same multi-part answer. */
     static Optional<MathExpression> last(String text) {
         List<Candidate> boxes = new ArrayList<>();
         Matcher box = BOX.matcher(text);
@@ -58,7 +58,7 @@ final class Boxes {
         return text.startsWith("\\boxed{", offset) || text.startsWith("\\fbox{", offset);
     }
 
-    /** Where the brace that is opened at a place is closed; -1 if it isn't, or too far away. */
+    /** Returns the index of the matching closing brace; -1 if it is missing or too far away. */
     private static int closing(String text, int open) {
         int depth = 0;
         for (int i = open; i < Math.min(text.length(), open + LONGEST); i++) {

@@ -10,9 +10,9 @@ import org.waggle.executor.reward.math.MathExpression.Relation;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
-/** Whether an answer says what the reference says. */
+/** Tests a parsed answer for equivalence with the ground truth. */
 final class Comparison {
-    /** Pure letters of this length are a word, not a product of variables. */
+    /** A run of at least this many letters is a word, not a product of variables. */
     private static final int WORD = 4;
 
     private static final int MOST_ITEMS = 100;
@@ -51,7 +51,7 @@ final class Comparison {
         return equal(wanted, given);
     }
 
-    /** {@code x = 1, x = 2} as {@code x = {1, 2}}. */
+    /** Rewrites {@code x = 1, x = 2} as {@code x = {1, 2}}. */
     private static MathExpression unwrapped(MathExpression expression) {
         if (!(expression instanceof Items items) || items.items().isEmpty() || !isSet(items)) {
             return expression;
@@ -70,7 +70,7 @@ final class Comparison {
         return new Relation(List.of(first.first(), new Items(items.brackets(), values)), List.of("="));
     }
 
-    /** {@code AB = 4, CD = 5}: values that have names and so an order. */
+    /** Returns whether all items are assignments, as in {@code AB = 4, CD = 5}, so that their order matters. */
     private static boolean isNamed(Items items) {
         return isSet(items)
                 && items.items().stream().allMatch(item -> item instanceof Relation one && one.isAssignment());
@@ -118,7 +118,7 @@ final class Comparison {
                 : Notations.equal(left, right);
     }
 
-    /** The letters of words, of a variable, or of variables beside each other. */
+    /** Returns the letters of plain words, a variable or a product of variables. */
     private static Optional<String> spelled(MathExpression expression) {
         if (expression instanceof Words words) {
             return Optional.of(words.text().replaceAll("\\s", ""));

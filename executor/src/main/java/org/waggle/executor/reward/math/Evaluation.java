@@ -15,10 +15,11 @@ import org.waggle.executor.reward.math.MathExpression.Literal;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 
 /**
- * The complex value of an expression to a number of digits, where every variable has a value that its name gives it.
+ * Evaluates expressions as arbitrary-precision complex numbers. Each variable gets a pseudorandom value seeded by its
+ * name.
  */
 final class Evaluation {
-    /** Numbers of more digits before or behind the point are nobody's answer, and would take long. */
+    /** Limit on the absolute decimal exponent. Numbers beyond it are implausible answers and slow to compute. */
     static final int LARGEST_SCALE = 500;
 
     private static final int LARGEST_FACTORIAL = 250;
@@ -29,16 +30,16 @@ final class Evaluation {
     private long spread = 1;
 
     /**
-     * An evaluation.
+     * Creates an evaluator with a precision of {@code digits} decimal digits.
      *
-     * @param point gives variables their values; at an even one all are positive
+     * @param point seeds the variables' values; at point 0 all are positive
      */
     Evaluation(int point, long digits) {
         this.point = new Seed(point);
         this.digits = digits;
     }
 
-    /** The largest power of ten, either way, among all numbers that were met. */
+    /** Returns the largest absolute decimal exponent of any value computed so far. */
     long spread() {
         return spread;
     }
@@ -51,9 +52,9 @@ final class Evaluation {
     }
 
     /**
-     * The value.
+     * Evaluates an expression.
      *
-     * @throws ArithmeticException if it has none, or too large a one
+     * @throws ArithmeticException if its value is undefined or out of range
      */
     Apcomplex of(MathExpression expression) {
         Apcomplex value = value(expression);

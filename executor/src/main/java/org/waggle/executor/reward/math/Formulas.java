@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * LaTeX in a text: between {@code $}, {@code $$}, {@code \(} and {@code \)}, or {@code \[} and {@code \]}.
+ * Finds LaTeX formulas delimited by {@code $}, {@code $$}, {@code \(} and {@code \)}, or {@code \[} and {@code \]}.
  *
- * <p>Two dollars of prose may be two prices. A dollar before a number is a price if, up to the next dollar, there are
- * words that are no unit, or if that next dollar has a space before it or a digit behind it (the rule of pandoc's
- * {@code tex_math_dollars}). A dollar behind a backslash is always money.
+ * <p>Two dollar signs may also be two prices. One before a number marks a price if words other than a unit precede the
+ * next dollar sign, or if that sign has a space before it or a digit after it (pandoc's {@code tex_math_dollars} rule).
+ * An escaped dollar sign is always currency.
  */
 final class Formulas {
     private static final Pattern PRICE = Pattern.compile("[0-9.][0-9.,]*.*");
 
-    /** A number with its unit, which may stand between dollars. */
+    /** A number with a unit, which is allowed between dollar signs. */
     private static final Pattern QUANTITY = Pattern.compile("-?[0-9][0-9.,]*\\s*[A-Za-z]+(?:\\s[A-Za-z]+)?\\.?");
 
-    /** Signs of LaTeX that no price has. */
+    /** LaTeX characters that never occur in a price. */
     private static final Pattern MARKUP = Pattern.compile("[\\\\^_{}]");
 
-    /** What lies between two formulas, or between two prices: it begins as no formula does. */
+    /** Text that starts with whitespace or punctuation, and so probably separates two formulas or prices. */
     private static final Pattern BETWEEN = Pattern.compile("(?s)[\\s,.;:)!?].*");
 
     private final String text;
@@ -33,7 +33,7 @@ final class Formulas {
         this.text = text;
     }
 
-    /** All of a text, in order. */
+    /** Returns all formulas in a text, in order. */
     static List<Candidate> in(String text) {
         Formulas formulas = new Formulas(text);
         int at = 0;
@@ -43,7 +43,7 @@ final class Formulas {
         return formulas.found;
     }
 
-    /** Reads what begins at a place; where to go on. */
+    /** Records any formula that starts at an index, and returns the next index to scan. */
     private int after(int at) {
         char c = text.charAt(at);
         if (c == '\\' && text.startsWith("\\[", at) && isBracketOpen) {

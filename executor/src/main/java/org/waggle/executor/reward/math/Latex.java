@@ -7,16 +7,16 @@ import java.util.Optional;
 import org.waggle.executor.reward.math.MathExpression.Items;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
-/** The text of one formula or box. */
+/** Parses the content of one formula or box. */
 final class Latex {
-    /** Words behind a number, or letters that are used as units. */
+    /** A number followed by words or a unit abbreviation. */
     private static final Pattern WITH_UNIT = Pattern.compile("-?(?:\\\\?\\$)?[0-9][0-9.,:]*\\s+"
             + "(?:[A-Za-z]{3,}|cm|mm|km|kg|mg|ml|ft|oz|lb|mi|hr|[ap]\\.?m|m|g|s|L)(?:\\^?[1-9]|[²³])?"
             + "(?:[ ./-]+[A-Za-z]+(?:\\^?[1-9]|[²³])?)*");
 
     private static final Pattern PRICE = Pattern.compile("-?\\\\?\\$\\s*[0-9][0-9.,]*(?:[kKmMbB]n?)?");
 
-    /** The letter of a choice before its value: {@code B. 12}, {@code \textbf{(B) }12}. */
+    /** A multiple-choice letter before its value: {@code B. 12}, {@code \textbf{(B) }12}. */
     private static final Pattern CHOICE = Pattern.compile(
             "^(?:\\\\(?:text|textbf|mathrm|mathbf)\\{\\s*\\(?[A-E][.)]\\s*}|\\(?[A-E][.)]\\s)[\\s~]*([-0-9.$\\\\])");
 
@@ -38,7 +38,7 @@ final class Latex {
         return UNIT.matches(latex);
     }
 
-    /** What it says; words if it isn't mathematics as far as we read it. */
+    /** Parses a formula, falling back to plain words if it is not supported math. */
     static MathExpression read(String latex) {
         String value = CHOICE.matcher(withoutStop(lastLine(withoutStop(latex)))).replaceFirst("$1");
         String text = Remarks.withoutCheck(value);
@@ -50,7 +50,10 @@ final class Latex {
         return text.indexOf(' ') > 0 && !MARKUP.matcher(text).find() && Prose.isIn(text);
     }
 
-    /** All numbers of a sentence, if they are one or joined: of others, nobody knows which is meant. */
+    /**
+     * Returns a sentence's single number or list of numbers; empty if it has several unrelated ones, which is
+     * ambiguous.
+     */
     private static Optional<MathExpression> only(String text) {
         List<Candidate> numbers = PlainNumbers.in(text);
         List<Candidate> meant = numbers.stream()
@@ -64,7 +67,7 @@ final class Latex {
         return WITH_UNIT.matches(text) || PRICE.matches(text);
     }
 
-    /** Without the stop or comma that belongs to the sentence, not the number. */
+    /** Removes a trailing period, comma or semicolon. */
     static String withoutStop(String text) {
         String stripped = text.strip();
         boolean isSpace = stripped.endsWith("\\,") || stripped.endsWith("\\;");
@@ -72,7 +75,7 @@ final class Latex {
         return isStopped ? stripped.substring(0, stripped.length() - 1).strip() : stripped;
     }
 
-    /** The last line of several that are aligned, which has the result. */
+    /** Returns the last line of an aligned environment, which holds the result. */
     private static String lastLine(String text) {
         Matcher lines = ALIGNED.matcher(text);
         if (!lines.matches()) {

@@ -8,9 +8,10 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * 1 if the completion's final answer is mathematically the reference answer, else 0: numbers, fractions, percentages,
- * expressions with variables, tuples, sets, intervals, matrices, equations, inequalities, words; in LaTeX or as people
- * type. Values are compared exactly; a decimal number of six or more places may stand for one that rounds to it.
+ * Scores 1 if the completion's final answer is mathematically equivalent to the ground truth, else 0. Supports numbers,
+ * fractions, percentages, expressions with variables, tuples, sets, intervals, matrices, equations, inequalities and
+ * words, in LaTeX or plain text. Values are compared exactly, but a decimal with six or more places matches a value
+ * that rounds to it.
  */
 @Doc("Returns 1 if the final answer, in LaTeX or plain text, is mathematically equivalent to the ground"
         + " truth, else 0.")
@@ -32,7 +33,9 @@ public record MathAnswer() implements CompletionReward {
         return isRight ? 1 : 0;
     }
 
-    /** {@code 2,5} and {@code 5,2} are the same list, but two numbers to who writes a decimal comma. */
+    /**
+     * Detects swapped pairs such as {@code 2,5} and {@code 5,2}, which are equal as lists but not with a decimal comma.
+     */
     private static boolean areTurned(String reference, String answer) {
         int comma = reference.indexOf(',');
         return PAIR.matches(reference)
@@ -41,14 +44,14 @@ public record MathAnswer() implements CompletionReward {
                 && answer.equals(reference.substring(comma + 1) + "," + reference.substring(0, comma));
     }
 
-    /** Whether two texts are the same letter for letter, but for blanks and the box around one of them. */
+    /** Returns whether two texts are identical, ignoring whitespace and an enclosing box. */
     private static boolean isVerbatim(String reference, String answer) {
         String wanted = withoutBlanks(Boxes.only(reference).orElse(reference));
         return !wanted.isEmpty()
                 && wanted.equals(withoutBlanks(Boxes.only(answer).orElse(answer)));
     }
 
-    /** Keeps the blanks between digits: {@code 3 1/2} isn't {@code 31/2}. */
+    /** Removes whitespace, except between digits: {@code 3 1/2} isn't {@code 31/2}. */
     private static String withoutBlanks(String text) {
         StringBuilder plain = new StringBuilder();
         boolean isBlankBefore = false;

@@ -3,19 +3,19 @@ package org.waggle.executor.reward.math;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** What a text of mathematics says. */
+/** The syntax tree of a math answer. */
 sealed interface MathExpression {
     /**
-     * A number as it was written.
+     * A numeric literal.
      *
-     * @param isDecimal true if it has a decimal point, so that it may stand for something that it only comes near
+     * @param isDecimal whether it has a decimal point, and so may be an approximation
      */
     record Literal(BigDecimal value, boolean isDecimal) implements MathExpression {}
 
     /** A variable or constant by its LaTeX name, subscript included. */
     record Symbol(String name) implements MathExpression {}
 
-    /** A function of numbers; operators are functions that are called by their sign. */
+    /** A function call. Operators are functions named by their symbol. */
     record Call(String function, List<MathExpression> arguments) implements MathExpression {
         static Call of(String function, MathExpression... arguments) {
             return new Call(function, List.of(arguments));
@@ -56,7 +56,7 @@ sealed interface MathExpression {
             return isEquation() && isSymbols(first());
         }
 
-        /** True for what is made of names alone. */
+        /** Returns whether all leaves of an expression are symbols. */
         static boolean isSymbols(MathExpression side) {
             return side instanceof Symbol
                     || (side instanceof Call call && call.arguments().stream().allMatch(Relation::isSymbols))
@@ -64,9 +64,9 @@ sealed interface MathExpression {
         }
     }
 
-    /** A matrix or a column. */
+    /** A matrix or column vector. */
     record Matrix(List<List<MathExpression>> rows) implements MathExpression {}
 
-    /** Words. */
+    /** Text that is not parsed as math. */
     record Words(String text) implements MathExpression {}
 }

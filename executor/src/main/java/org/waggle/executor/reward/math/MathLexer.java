@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Cuts LaTeX, and mathematics as people type it, into tokens: numbers, commands, letters and signs. */
+/** Splits LaTeX or plain-text math into tokens: numbers, commands, letters and operators. */
 final class MathLexer {
     private static final String THOUSANDS =
             "[1-9][0-9]{0,2}(?:(?:,(?:\\\\!\\s*+)?+|\\{,}|\\\\,|\\\\!|[ ~])[0-9]{3})++(?![0-9])";
@@ -19,7 +19,7 @@ final class MathLexer {
             |(?<environment>\\\\(?:begin|end)\\s*+\\{[a-zA-Z]++\\*?+})\
             |\\\\[a-zA-Z]++|\\\\.|\\*\\*|<=|>=|!=|\\S""".formatted(THOUSANDS), Pattern.DOTALL);
 
-    /** What is only there for the eye. */
+    /** Markup to ignore: sizing, spacing, fonts, dollar signs and degree signs. */
     private static final Pattern DECORATION = Pattern.compile(
             "\\\\(?:left|right|[bB]igg?[lr]?|displaystyle|textstyle|bf|rm|limits|quad|qquad|hspace\\*?\\{[^}]*})(?![a-zA-Z])"
                     + "|(?<!\\\\)\\\\[!;:,> ](?!\\s*[0-9]{3})|[~$]|\\\\\\$"
@@ -68,7 +68,7 @@ final class MathLexer {
 
     private MathLexer() {}
 
-    /** The tokens of a text; a number with separated thousands is one token without them. */
+    /** Tokenizes a text, removing thousands separators from numbers. */
     static List<String> tokens(String text) {
         List<String> tokens = new ArrayList<>();
         String plain = DECORATION.matcher(text).replaceAll(" ");
@@ -77,7 +77,7 @@ final class MathLexer {
         while (matcher.find()) {
             String token = matcher.group();
             if (matcher.group("thousands") != null && (depth > 0 || isListed(plain, matcher))) {
-                // Between brackets, and where numbers of other lengths stand beside, a comma stands between two values.
+                // Inside brackets or in a list of numbers, a comma separates values, not thousands.
                 matcher.region(matcher.start() + leadingDigits(token), matcher.regionEnd());
                 token = token.substring(0, leadingDigits(token));
             }
@@ -90,7 +90,7 @@ final class MathLexer {
         return tokens;
     }
 
-    /** True in {@code 27,54,108} and {@code 108,135,54}, where what looks like thousands isn't. */
+    /** Detects lists such as {@code 27,54,108} and {@code 108,135,54}, whose commas are not thousands separators. */
     private static boolean isListed(String text, Matcher matcher) {
         int end = matcher.end();
         return (matcher.start() > 0 && text.charAt(matcher.start() - 1) == ',')

@@ -10,7 +10,10 @@ import org.waggle.executor.reward.math.MathExpression.Literal;
 import org.waggle.executor.reward.math.MathExpression.Relation;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
-/** Reads mathematics by recursive descent: list, relation, union, sum, product, power; {@link ValueParser} goes on. */
+/**
+ * A recursive descent parser for lists, relations, unions, sums, products and powers. {@link ValueParser} parses the
+ * operands.
+ */
 final class MathParser {
     private static final int LONGEST = 1000;
     private static final Set<String> RELATIONS = Set.of("=", "≠", "<", "≤", ">", "≥");
@@ -35,7 +38,7 @@ final class MathParser {
             "*",
             "/",
             ":");
-    /** After an equation, and before all, it says nothing new. */
+    /** Skipped at the start, and dropped with its right side after another relation; otherwise treated as "=". */
     private static final String APPROXIMATELY = "\\approx";
 
     private static final Set<String> SEPARATORS =
@@ -49,7 +52,7 @@ final class MathParser {
         this.values = new ValueParser(tokens, this);
     }
 
-    /** What a text says; empty if it isn't mathematics as far as we read it. */
+    /** Parses a text; empty if it is not supported math. */
     static Optional<MathExpression> parse(String text) {
         if (text.length() > LONGEST) {
             return Optional.empty();
@@ -64,7 +67,7 @@ final class MathParser {
         }
     }
 
-    /** Values apart by commas; a single one is itself. */
+    /** Parses comma-separated values. A single value is returned unwrapped, unless it is in a set. */
     MathExpression list(String brackets) {
         List<MathExpression> items = new ArrayList<>();
         items.add(relation());
@@ -77,7 +80,7 @@ final class MathParser {
         return items.size() == 1 && !brackets.equals(Items.SET) ? items.get(0) : new Items(brackets, items);
     }
 
-    /** A comma, the word and, or both. */
+    /** Returns whether the next token is a comma, a semicolon, "and" or "or". */
     private boolean isSeparatorAhead() {
         return SEPARATORS.contains(tokens.peek().replaceAll("\\s", ""));
     }
@@ -139,7 +142,7 @@ final class MathParser {
         }
     }
 
-    /** Words behind a number, such as {@code \text{cm}^2}. */
+    /** Returns whether a factor is a unit, such as {@code \text{cm}^2}. */
     private static boolean isUnit(MathExpression factor) {
         return factor instanceof Words
                 || (factor instanceof Call call
@@ -154,7 +157,7 @@ final class MathParser {
         return unit instanceof Words words ? words.text() : "";
     }
 
-    /** Two values without a sign between them: their product, or a mixed number such as {@code -1\frac{1}{2}}. */
+    /** Combines adjacent values into an implicit product, or a mixed number such as {@code -1\frac{1}{2}}. */
     private MathExpression beside(MathExpression one, MathExpression other, boolean isDigit) {
         if (one instanceof Call call
                 && call.function().equals("-")
@@ -167,7 +170,7 @@ final class MathParser {
         return Call.of(isMixed(one, other) ? "+" : "*", one, other);
     }
 
-    /** What is left of {@code 3 1/2} behind the 3. */
+    /** Parses the rest of the fraction in a mixed number such as {@code 3 1/2}, given its numerator. */
     private MathExpression plainFraction(MathExpression above) {
         if (!tokens.skip("/")) {
             throw TokenStream.unreadable();
@@ -175,7 +178,7 @@ final class MathParser {
         return Call.of("/", above, power());
     }
 
-    /** {@code 1\frac{1}{2}}. */
+    /** Detects a mixed number such as {@code 1\frac{1}{2}}. */
     private static boolean isMixed(MathExpression whole, MathExpression part) {
         return whole instanceof Literal number
                 && !number.isDecimal()

@@ -9,15 +9,15 @@ import org.waggle.executor.reward.math.MathExpression.Literal;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 
 /**
- * Numbers that people write with or without a sign, since the question says what is meant: {@code 35} and {@code 35 %}
- * of {@code what percent}, {@code 63} and 63<sub>8</sub> of {@code in base 8}.
+ * Compares numbers whose suffix is optional because the question implies it: {@code 35} and {@code 35 %} for
+ * {@code what percent}, or {@code 63} and 63<sub>8</sub> for {@code in base 8}.
  */
 final class Notations {
     private static final Pattern WITH_BASE = Pattern.compile("([0-9.]+)_.+");
 
     private Notations() {}
 
-    /** True if two values are the same, or the answer only lacks or adds such a sign. */
+    /** Returns whether two values are equal, allowing for an optional suffix. */
     static boolean equal(MathExpression wanted, MathExpression given) {
         if (Units.isIn(wanted, given)) {
             return Units.equal(wanted, given);
@@ -57,7 +57,7 @@ final class Notations {
         return call.function().equals("-") && call.arguments().size() == 1;
     }
 
-    /** True for 0.5 and for 0.5 %: as a share of one, 0.5 is 50 %, so that nobody knows what is meant. */
+    /** Detects values such as 0.5 and 0.5 %, whose percent sign is not optional because 0.5 could also mean 50 %. */
     private static boolean isShare(MathExpression expression) {
         return Values.isBelowOne(withoutPercent(expression));
     }
@@ -74,7 +74,9 @@ final class Notations {
         return digits.matches() && new BigDecimal(digits.group(1)).compareTo(literal.value()) == 0;
     }
 
-    /** True if a list of two, such as {@code 1,25}, is a number with a decimal comma, as the other side has a point. */
+    /**
+     * Returns whether a two-item list such as {@code 1,25} equals the value when its comma is read as a decimal point.
+     */
     static boolean isDecimal(Items items, MathExpression value) {
         return items.items().size() == 2
                 && items.items().get(0) instanceof Literal whole

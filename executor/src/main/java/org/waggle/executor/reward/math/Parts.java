@@ -11,19 +11,19 @@ import org.waggle.executor.reward.math.MathExpression.Items;
 import org.waggle.executor.reward.math.MathExpression.Relation;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 
-/** Answers of several parts, such as {@code x = 3 and y = 4}: one of them alone isn't the answer. */
+/** Assembles multi-part answers such as {@code x = 3 and y = 4}, so that no single part is taken as the answer. */
 final class Parts {
     private static final int LONGEST_JOINT = 60;
 
-    /** A comma or an and, and whatever ends and begins formulas. */
+    /** A separator such as a comma or "and", with any surrounding formula delimiters. */
     private static final Pattern JOINT = Pattern.compile(
             "%1$s*([,;]|and\\b|or\\b|remainder\\b|\\\\text\\{\\s*(?:and|or)\\s*})((?:and\\b|or\\b|%1$s)*(?:[A-Za-z](?:\\s*=\\s*|\\s+is\\s+))?)"
                     .formatted("(?:\\$|\\*|\\\\[()\\[\\],;:! ]|\\\\q?quad|\\s)"));
 
-    /** Where a list of numbers ends or goes on: without it, {@code Of the 10, 4 are red} is no list. */
+    /** Text that must follow a list item, so that {@code Of the 10, 4 are red} is not a list. */
     private static final Pattern END_OF_ITEM = Pattern.compile("^[*\"')]*\\s*(?:[.,;!?\\n]|and\\b|or\\b|$)");
 
-    /** {@code 3 hours 20 minutes}. */
+    /** The first unit of a compound quantity such as {@code 3 hours 20 minutes}. */
     private static final Pattern LARGER_UNIT = Pattern.compile(
             "\\s*(?:years?|months?|weeks?|days?|hours?|hrs?|h|minutes?|mins?|feet|foot|ft|yards?|pounds?|lbs?"
                     + "|gallons?|kg|km|m)(?:,? and|,)?\\s+");
@@ -32,7 +32,7 @@ final class Parts {
             "^\\s*(?:months?|weeks?|days?|hours?|hrs?|minutes?|mins?|seconds?|secs?|inch|inches|in|feet|ounces?"
                     + "|oz|quarts?|pints?|grams?|g|m|cm)\\b");
 
-    /** {@code 12 apples and 3 pears.} from behind the 12, and {@code 12 apples, 5 plums and 3 pears}. */
+    /** Matches the text after the 12 in {@code 12 apples and 3 pears.} or {@code 12 apples, 5 plums and 3 pears}. */
     private static final Pattern THINGS = Pattern.compile("^(?:\\s+[A-Za-z]+){1,2}"
             + "(?:,? and\\s+%1$s\\s+[A-Za-z]+[\\s*]*(?:[.!?\\n]|$)|,\\s+%1$s(?:\\s+[A-Za-z]+){1,2},? and\\s+%1$s)"
                     .formatted("[$*]*[0-9][0-9.,]*"));
@@ -40,7 +40,7 @@ final class Parts {
     private static final Pattern NAME = Pattern.compile("(?:^|[^A-Za-z])([A-Za-z])(?:\\s*=|\\s+is)\\s*$");
     private static final int LONGEST_NAME = 10;
 
-    /** A step on the way to a variable rather than its value: {@code 2x = 10 and x = 5}. */
+    /** An intermediate equation, such as the first in {@code 2x = 10 and x = 5}. */
     private static final Pattern STEP = Pattern.compile("[0-9][A-Za-z]\\s*=\\s*$");
 
     private final String text;
@@ -49,12 +49,12 @@ final class Parts {
         this.text = text;
     }
 
-    /** The last candidate that can be read, with those before it that are joined to it. */
+    /** Returns the last parseable candidate, combined with earlier parts of the same answer. */
     static Optional<MathExpression> last(String text, List<Candidate> candidates) {
         return new Parts(text).answer(candidates, Candidate.LAST);
     }
 
-    /** The first candidate that can be read, with those behind it that are joined to it. */
+    /** Returns the first parseable candidate, combined with later parts of the same answer. */
     static Optional<MathExpression> first(String text, List<Candidate> candidates) {
         return new Parts(text).answer(candidates, Candidate.FIRST);
     }
@@ -79,7 +79,7 @@ final class Parts {
                 values.add(value);
             });
         }
-        // Repeating an answer is no hedge.
+        // Repeating the same answer is not hedging.
         boolean isRepeated =
                 !isListed && values.stream().skip(1).allMatch(value -> Comparison.agree(values.get(0), value));
         if (values.size() <= 1 || isRepeated) {
@@ -105,7 +105,7 @@ final class Parts {
                 || END_OF_ITEM.matcher(behind(second)).find();
     }
 
-    /** True if a second quantity is told beside the first one. */
+    /** Returns whether two candidates form a compound quantity or a list of counted things. */
     private boolean isBeside(Candidate first, Candidate second) {
         return (LARGER_UNIT.matches(text.substring(first.end(), second.start()))
                         && SMALLER_UNIT.matcher(behind(second)).find())

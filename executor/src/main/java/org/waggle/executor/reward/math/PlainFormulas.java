@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
 /**
- * Mathematics in plain text that is more than its numbers: {@code x > 3}, {@code y = 2x + 3}, {@code 2*sqrt(3)},
- * {@code {1, 3}}, {@code 3 to 5}. What can't be read of it is words, so that none of its numbers is taken for all.
+ * Finds plain-text formulas such as {@code x > 3}, {@code y = 2x + 3}, {@code 2*sqrt(3)}, {@code {1, 3}} and {@code 3
+ * to 5}. An unparseable one is kept as words, so that a number inside it is not mistaken for the answer.
  */
 final class PlainFormulas {
     private static final String NUMBER = "[0-9]+(?:[.,][0-9]+)*";
@@ -26,7 +26,7 @@ final class PlainFormulas {
     private static final Pattern WHOLE = Pattern.compile(
             "%s|[a-z]\\(|(?:^|=)[^=]*(?:[a-zA-Z][^=]*[-+*/][^=]*|[-+*/][^=]*[a-zA-Z][^=]*)$".formatted(RELATION));
 
-    /** {@code Plan B - 5 dollars} and {@code 12 m/s}. */
+    /** Text that only looks like a formula, as in {@code Plan B - 5 dollars} and {@code 12 m/s}. */
     private static final Pattern NO_FORMULA =
             Pattern.compile("[A-Zai] ?- ?%1$s|(?:.*[^0-9.,])?%1$s ?[mgLl]/[smhd](?:\\^2)?".formatted(NUMBER));
 
@@ -35,7 +35,7 @@ final class PlainFormulas {
     private static final Pattern RANGE =
             Pattern.compile("(?:^|[\\s(:*])(\\$?(%1$s) to \\$?(%1$s))(?:[^0-9:/]|$)".formatted(NUMBER));
 
-    /** Before two numbers of which the second is the result: {@code It rose from 20 to 50}. */
+    /** Introduces a change rather than a range, so the second number is the result: {@code It rose from 20 to 50}. */
     private static final Pattern CHANGED =
             Pattern.compile("(?i)(?:rose|rises|fell|falls|went|goes|grew|grows|dropped|drops|raised|reduced|changed"
                     + "|increased?s?|decreased?s?|up|down)\\s+from\\s+$");
@@ -46,7 +46,7 @@ final class PlainFormulas {
 
     private PlainFormulas() {}
 
-    /** All of a text. */
+    /** Returns all formulas, sets and ranges in a text. */
     static List<Candidate> in(String text) {
         List<Candidate> found = new ArrayList<>();
         Matcher formula = FORMULA.matcher(text);

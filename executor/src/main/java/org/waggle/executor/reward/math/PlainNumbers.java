@@ -10,8 +10,8 @@ import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
 /**
- * Numbers and calculations such as {@code 3/4} in plain text: with thousands apart, percent signs, currencies, bases.
- * What is part of a name, a date or an exponent is none.
+ * Finds numbers and calculations such as {@code 3/4} in plain text, with thousands separators, percent signs,
+ * currencies and bases. Skips digits that belong to a name, a date or an exponent.
  */
 final class PlainNumbers {
     private static final String SIGNS = "+\\-*×/^()÷";
@@ -27,20 +27,20 @@ final class PlainNumbers {
     /** A point or an interval. */
     private static final Pattern TUPLE = Pattern.compile("[(\\[][^()\\[\\]\\n$]{1,60},[^()\\[\\]\\n$]{1,60}[)\\]]");
 
-    /** A fraction between no dollars. */
+    /** A LaTeX fraction outside math delimiters. */
     private static final Pattern FRACTION = Pattern.compile("-?\\\\[dt]?frac\\{[^{}]{1,60}}\\{[^{}]{1,60}}");
 
     private static final Pattern DIGIT = Pattern.compile("[0-9]");
 
-    /** From one number to another, rather than a difference. */
+    /** A range such as {@code 10-12}, which is not a subtraction. */
     private static final Pattern RANGE = Pattern.compile("[0-9.]+-[0-9.]+");
 
-    /** What may stand between a number and the space before it. */
+    /** Characters that may prefix a number. */
     private static final String OPENING = "$€£¥₹*\\(\"'[>~≈";
 
     private static final Pattern CURRENCY = Pattern.compile("(?:^|[^A-Za-z])(?:USD|EUR|GBP|INR|Rs\\.?)$");
 
-    /** In words, before a number, and not between two. */
+    /** A unary minus that is spelled out, or followed by a space. */
     private static final Pattern MINUS =
             Pattern.compile("(?i)(?:^|[^0-9\\s]\\s*)(?:minus|negative)\\s*$|(?:\\bis|=|:)\\s*-\\s+$");
 
@@ -52,12 +52,12 @@ final class PlainNumbers {
         this.text = text;
     }
 
-    /** The first one of a text. */
+    /** Parses the first number or list of numbers in a text. */
     static Optional<MathExpression> first(String text) {
         return Parts.first(text, in(text));
     }
 
-    /** All of a text. */
+    /** Returns all numeric candidates in a text. */
     static List<Candidate> in(String text) {
         List<Candidate> candidates = new ArrayList<>();
         Matcher calculation = CALCULATION.matcher(text);
@@ -117,7 +117,7 @@ final class PlainNumbers {
                         .map(value -> before.contains("$") ? Call.of(Units.DOLLARS, value) : value)));
     }
 
-    /** Where currencies, brackets and the like begin that end at a place. */
+    /** Returns the start index of the currency symbols, brackets and other prefixes that end at {@code end}. */
     private int opening(int end) {
         int start = end;
         while (start > 0 && OPENING.indexOf(text.charAt(start - 1)) >= 0) {
@@ -126,7 +126,7 @@ final class PlainNumbers {
         return start;
     }
 
-    /** True if no word, number or exponent goes on at a place. */
+    /** Returns whether the text at an index is separate from any preceding word, number or exponent. */
     private boolean isApart(int start) {
         char before = text.charAt(start - 1);
         boolean isHyphen = before == '-' && start > 1 && Character.isLetter(text.charAt(start - 2));

@@ -2,7 +2,7 @@ package org.waggle.executor.reward.math;
 
 import com.google.re2j.Pattern;
 
-/** Words of a language, rather than variables beside each other. */
+/** Distinguishes natural language from products of variables. */
 final class Prose {
     private static final Pattern WORDS = Pattern.compile("[A-Za-z]{3,}|\\p{Han}"
             + "|(?i)(?:^|[^A-Za-z])(?:is|it|of|to|in|no|we|he|so|or|an|at|as|by|on|if|my|up|us|do|be|me"
@@ -13,7 +13,7 @@ final class Prose {
 
     private Prose() {}
 
-    /** True if there are some beside LaTeX's commands. */
+    /** Returns whether the text has words outside LaTeX commands. */
     static boolean isIn(String text) {
         return WORDS.matcher(COMMANDS.matcher(text).replaceAll(" ")).find();
     }

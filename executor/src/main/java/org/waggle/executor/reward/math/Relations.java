@@ -8,15 +8,15 @@ import org.waggle.executor.reward.math.MathExpression.Relation;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 import org.waggle.executor.reward.math.Values.Factor;
 
-/** Equations and inequalities. */
+/** Compares equations and inequalities. */
 final class Relations {
     private static final MathExpression INFINITY = new Symbol("\\infty");
 
     private Relations() {}
 
     /**
-     * True if two relations say the same: {@code x = 5} and {@code 2x = 10}, {@code x < 3} and {@code 3 > x}. A chain
-     * of equations is its first and last side.
+     * Returns whether two relations are equivalent, such as {@code x = 5} and {@code 2x = 10}, or {@code x < 3} and
+     * {@code 3 > x}. A chain of equations is reduced to its first and last sides.
      */
     static boolean equal(Relation left, Relation right) {
         Relation wanted = rising(shortened(left));
@@ -49,7 +49,7 @@ final class Relations {
                 : relation;
     }
 
-    /** The same with &lt; and ≤ only, where all signs of a chain point one way. */
+    /** Reverses a descending chain of inequalities, so that it uses only {@code <} and ≤. */
     private static Relation rising(Relation relation) {
         if (!relation.signs().stream().allMatch(">≥"::contains)) {
             return relation;

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What a text says beside its answer: {@code 18, not 20}, {@code 36 eggs (3 dozen)}, {@code 5/6 ≈ 0.83}. */
+/**
+ * Filters out side remarks that accompany an answer: {@code 18, not 20}, {@code 36 eggs (3 dozen)}, {@code 5/6 ≈ 0.83}.
+ */
 final class Remarks {
 
     private static final Pattern PARENTHESIS = Pattern.compile("\\s\\(([^()\\n]{1,200})\\)");
 
-    /** A result and its unit, before a parenthesis. */
+    /** Text, such as a unit, that may separate a result from a parenthetical remark. */
     private static final Pattern RESULT = Pattern.compile("[$*_.%°]*\\s+(?:[*_]*[A-Za-z./'’-]+[\\s*_]*){0,4}");
 
     /** A point such as {@code (1, 2)}. */
@@ -19,7 +21,7 @@ final class Remarks {
 
     private static final Pattern DECIMAL = Pattern.compile("[$*]*[0-9]*\\.[0-9]+[$*]*");
 
-    /** An exact value before the decimal number that only comes near. */
+    /** An exact fraction before its decimal approximation. */
     private static final Pattern EXACT = Pattern.compile("(?:^|[^0-9.])[0-9]+ ?/ ?[0-9]+\\s*≈\\s*$");
 
     /** A result with its calculation, rather than a product. */
@@ -29,7 +31,7 @@ final class Remarks {
 
     private Remarks() {}
 
-    /** The candidates that are no remarks. */
+    /** Returns the candidates that are not side remarks. */
     static List<Candidate> without(String text, List<Candidate> candidates) {
         List<Candidate> ordered = candidates.stream()
                 .sorted(Comparator.comparingInt(Candidate::start))
@@ -49,7 +51,7 @@ final class Remarks {
         return left;
     }
 
-    /** Mathematics without the calculation in parentheses that has the same value: {@code 18 (9 + 9)}. */
+    /** Removes a parenthesized calculation that equals the preceding result, as in {@code 18 (9 + 9)}. */
     static String withoutCheck(String expression) {
         Matcher checked = CHECKED.matcher(expression);
         if (!checked.matches()) {
@@ -63,7 +65,7 @@ final class Remarks {
         return isSame ? result : expression;
     }
 
-    /** Where the parentheses begin and end that stand right behind a result. */
+    /** Returns the start and end indices of the parentheticals that directly follow a result. */
     private static List<int[]> parentheses(String text, List<Candidate> ordered) {
         List<int[]> remarks = new ArrayList<>();
         Matcher parenthesis = PARENTHESIS.matcher(text);

@@ -6,11 +6,11 @@ import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Items;
 import org.waggle.executor.reward.math.MathExpression.Relation;
 
-/** What plus-minus signs stand for. */
+/** Expands plus-minus signs. */
 final class Signs {
     private Signs() {}
 
-    /** Both values where there is a plus-minus sign, all of them with the same sign at once. */
+    /** Expands an expression with ± or ∓ into two values: one with all upper signs, and one with all lower signs. */
     static MathExpression expanded(MathExpression expression) {
         if (expression instanceof Relation relation && relation.isEquation()) {
             MathExpression last = expanded(relation.last());

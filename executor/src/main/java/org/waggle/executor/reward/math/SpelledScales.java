@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Numbers that end in words, such as {@code 4.6 million} and {@code $46$\text{ thousand}}: without the words they are
- * other numbers. What isn't a plain number before the word, a fraction for example, is left to {@link Suffix}.
+ * Expands scale words, as in {@code 4.6 million} and {@code $46$\text{ thousand}}. {@link Suffix} handles those that
+ * follow anything but a plain number, such as a fraction.
  */
 final class SpelledScales {
     private enum Scale {
@@ -36,10 +36,10 @@ final class SpelledScales {
     private static final String OPENING = "(\\\\(?:text|textbf|textrm|mathrm|mbox)\\{)?\\s*";
     private static final String WORD =
             Arrays.stream(Scale.values()).map(Scale::name).collect(Collectors.joining("|", "(?:", ")s?"));
-    /** One or more such words. */
+    /** One to four scale words. */
     static final String WORDS = WORD + "(?:\\s+" + WORD + "){0,3}";
 
-    /** Neither hundredths nor hundred-dollar bills. */
+    /** A word boundary that excludes "hundredths" and "hundred-dollar bills". */
     private static final String AFTER = "([^A-Za-z-]|$)";
 
     private static final Pattern SPELLED =
@@ -47,7 +47,7 @@ final class SpelledScales {
 
     private SpelledScales() {}
 
-    /** The text with digits in the place of such words. */
+    /** Returns the text with scale words expanded into digits. */
     static String inDigits(String text) {
         Matcher spelled = SPELLED.matcher(text);
         StringBuilder written = new StringBuilder();
@@ -58,7 +58,7 @@ final class SpelledScales {
         return spelled.appendTail(written).toString();
     }
 
-    /** What follows the words; a command for text goes with its last word. */
+    /** Returns the matched text to keep after the number, dropping a LaTeX text command that held only scale words. */
     private static String behind(Matcher spelled) {
         boolean isAllOfCommand = spelled.group(4) != null && spelled.group(6).equals("}");
         return isAllOfCommand ? "" : text(spelled.group(4)) + spelled.group(6);
@@ -74,7 +74,7 @@ final class SpelledScales {
                 .toPlainString();
     }
 
-    /** The zeros that such words stand for. */
+    /** Returns the decimal exponent of the scale words. */
     static int zeros(String words) {
         return Arrays.stream(words.strip().split("\\s+"))
                 .map(word -> word.toUpperCase(Locale.ROOT).replaceFirst("S$", ""))

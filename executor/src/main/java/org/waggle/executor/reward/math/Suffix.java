@@ -7,9 +7,9 @@ import java.util.Locale;
 import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Literal;
 
-/** What stands behind a number and makes another one of it: a percent sign, a word such as million, a unit. */
+/** Applies suffixes that change a number's value: a percent sign, a scale word such as "million", or a unit. */
 final class Suffix {
-    /** More characters are never looked at. */
+    /** Maximum lookahead in characters. */
     private static final int LONGEST = 60;
 
     private static final Pattern CLOSING =
@@ -19,7 +19,7 @@ final class Suffix {
 
     private Suffix() {}
 
-    /** A value that ends at a place of a text, with what follows it there. */
+    /** Applies any suffix at index {@code end} of the text to the value. */
     static MathExpression applied(MathExpression value, String text, int end) {
         String all = text.substring(end, Math.min(text.length(), end + LONGEST));
         String behind = CLOSING.matcher(all).replaceFirst("");
@@ -30,7 +30,10 @@ final class Suffix {
         return scale.find() ? scaled(value, SpelledScales.zeros(scale.group(1))) : Units.applied(value, behind);
     }
 
-    /** {@code 70k}, and of prices {@code $3M} and {@code $3bn}; elsewhere these letters are metres or nothing known. */
+    /**
+     * Expands {@code 70k}, and prices such as {@code $3M} and {@code $3bn}. Outside prices, m (metres) and b are
+     * ignored.
+     */
     static MathExpression abbreviated(MathExpression value, String letters, String before) {
         String scale = letters.substring(0, 1).toLowerCase(Locale.ROOT);
         if (scale.equals("k")) {

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
-/** Tokens that are read one by one, and how deep the reader is. */
+/** A cursor over tokens, which also limits the parser's recursion depth. */
 final class TokenStream {
     private static final int DEEPEST = 100;
     private static final String END = "";
@@ -13,7 +13,7 @@ final class TokenStream {
     private int next;
     private int depth;
 
-    /** Reads a list, which it may change. */
+    /** Wraps a list of tokens, which it may modify. */
     TokenStream(List<String> tokens) {
         this.tokens = tokens;
     }
@@ -23,7 +23,7 @@ final class TokenStream {
         return next < tokens.size() ? tokens.get(next) : END;
     }
 
-    /** The next token, which must be there. */
+    /** Consumes and returns the next token; throws at the end. */
     String take() {
         String token = peek();
         if (token.equals(END)) {
@@ -40,7 +40,7 @@ final class TokenStream {
         return isNext;
     }
 
-    /** The first digit of a number of several, as LaTeX takes it for an argument without braces. */
+    /** Consumes the first digit of a multi-digit number, as LaTeX does for an argument without braces. */
     Optional<BigDecimal> takeDigit() {
         String token = peek();
         if (token.length() < 2 || !Character.isDigit(token.charAt(0))) {
@@ -62,7 +62,7 @@ final class TokenStream {
         }
     }
 
-    /** Goes down a level, if there aren't too many. */
+    /** Increments the recursion depth; throws if it exceeds the limit. */
     void deeper() {
         if (++depth > DEEPEST) {
             throw unreadable();
@@ -77,7 +77,7 @@ final class TokenStream {
         return new UnreadableException();
     }
 
-    /** The text isn't mathematics as far as we read it. Thrown and caught in this package, so it needs no trace. */
+    /** Signals a parse failure. It never leaves this package, so it has no stack trace. */
     static final class UnreadableException extends RuntimeException {
         private UnreadableException() {
             super("", null, false, false);

@@ -8,8 +8,8 @@ import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Literal;
 
 /**
- * Units that count beside another one alone: cents beside dollars, a.m. beside p.m. A number without a unit has that of
- * the other side, as most references have none.
+ * Handles the only units that affect comparison: cents versus dollars, and a.m. versus p.m. A bare number takes the
+ * other side's unit, because most ground truths have none.
  */
 final class Units {
     static final String DOLLARS = "$";
@@ -20,7 +20,7 @@ final class Units {
 
     private Units() {}
 
-    /** A value with the unit that a text begins with. */
+    /** Attaches any unit at the start of the following text to the value. */
     static MathExpression applied(MathExpression value, String behind) {
         Matcher unit = BEHIND.matcher(behind);
         if (!unit.find()) {

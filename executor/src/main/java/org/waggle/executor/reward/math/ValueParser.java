@@ -13,7 +13,7 @@ import org.waggle.executor.reward.math.MathExpression.Matrix;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
 import org.waggle.executor.reward.math.MathExpression.Words;
 
-/** Reads what stands for a value by itself: a number, a letter, a command with its arguments, something in brackets. */
+/** Parses primary expressions: numbers, symbols, commands with their arguments, and bracketed expressions. */
 final class ValueParser {
     private static final Set<String> FUNCTIONS = Set.of(
             "\\sin",
@@ -33,13 +33,13 @@ final class ValueParser {
             "\\lg",
             "\\exp");
 
-    /** Hours and minutes, which may also be a ratio. */
+    /** Function name for a time such as {@code 3:30}, which may also be a ratio. */
     static final String CLOCK = "clock";
 
-    /** Letters that are units where they stand as text: metres, grams, seconds, hours, litres. */
+    /** Letters that are units inside a text command: metres, grams, seconds, hours, litres. */
     private static final Set<String> UNITS = Set.of("m", "g", "s", "h", "L");
 
-    /** From 2 on. */
+    /** Names of number bases, starting at 2. */
     private static final List<String> BASES =
             List.of("two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve");
 
@@ -49,13 +49,13 @@ final class ValueParser {
     private final MathParser outer;
     private boolean isInBars;
 
-    /** A parser that leaves what is inside of brackets and arguments to another. */
+    /** Creates a parser that delegates nested expressions to {@code outer}. */
     ValueParser(TokenStream tokens, MathParser outer) {
         this.tokens = tokens;
         this.outer = outer;
     }
 
-    /** True between two bars, where a third one closes. */
+    /** Returns whether the parser is inside an absolute value, which the next bar closes. */
     boolean isInBars() {
         return isInBars;
     }
@@ -83,9 +83,7 @@ final class ValueParser {
         return value;
     }
 
-    /**
-     * A number, a time such as {@code 3:30}, or the digits of a number with its base, which are a name of their own.
-     */
+    /** Parses a number, a time such as {@code 3:30}, or a number with a base subscript, which becomes a symbol. */
     private MathExpression number(String token) {
         int colon = token.indexOf(':');
         if (colon > 0) {
@@ -148,7 +146,7 @@ final class ValueParser {
         };
     }
 
-    /** A letter of another alphabet, or a sign that stands for itself. */
+    /** Parses any other command, such as a Greek letter, as a symbol. */
     private MathExpression named(String token) {
         if (token.length() < 3) {
             throw TokenStream.unreadable();
@@ -179,7 +177,7 @@ final class ValueParser {
         return Call.of("^", argument(), Call.of("/", new Literal(BigDecimal.ONE, false), degree));
     }
 
-    /** {@code {…}}, or what LaTeX takes where there are no braces: a digit or one other token. */
+    /** Parses a command's argument: {@code {…}} or, without braces, a single digit or token. */
     private MathExpression argument() {
         return tokens.takeDigit()
                 .<MathExpression>map(digit -> new Literal(digit, false))
@@ -197,7 +195,7 @@ final class ValueParser {
         return exponent.<MathExpression>map(power -> Call.of("^", call, power)).orElse(call);
     }
 
-    /** What a logarithm has as its base: a logarithm without one is the natural one. */
+    /** Parses a logarithm's base. {@code \log} without one is the natural logarithm. */
     private MathExpression base(String name) {
         if (name.equals("\\log")) {
             return tokens.skip("_") ? argument() : new Symbol("e");
@@ -217,7 +215,7 @@ final class ValueParser {
         return new Symbol(full.toString());
     }
 
-    /** The base of a number, which may be spelled: {@code 101_{two}}. */
+    /** Converts a spelled-out base, as in {@code 101_{two}}, to digits. */
     private static String baseInDigits(String written) {
         String word = written.replaceAll("^\\\\[a-z]+\\{|[\\s}]", "");
         int base = BASES.indexOf(word);
@@ -235,7 +233,7 @@ final class ValueParser {
         return inside.toString();
     }
 
-    /** {@code {cc}} behind {@code \\begin{array}}. */
+    /** Skips the column specification, such as {@code {cc}}, after {@code \begin{array}}. */
     private void skipColumns() {
         tokens.require("{");
         while (!tokens.skip("}")) {

@@ -14,29 +14,29 @@ import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Literal;
 
 /**
- * Equality of expressions by their values: two that agree at three points to dozens of digits are the same function.
- * How many digits that takes follows from the largest and smallest number that is met on the way.
+ * Compares expressions numerically: they count as equal if they agree to dozens of digits at three sample points. The
+ * precision depends on the largest and smallest intermediate values.
  */
 final class Values {
     private static final int POINTS = 3;
     private static final int FIRST_DIGITS = 30;
 
-    /** Digits, beside those that numbers differ in size by, that must agree. */
+    /** Digits that must agree, beyond those needed to cover the values' range of magnitudes. */
     private static final int AGREEING = 25;
 
     private static final int SPARE = 15;
 
-    /** Decimal places and significant digits from which a decimal number may stand for one that it comes near. */
+    /** Minimum decimal places and significant digits for a decimal to be accepted as an approximation. */
     private static final int APPROXIMATE = 6;
 
     private Values() {}
 
-    /** True if two expressions have one value, whatever their variables are. */
+    /** Returns whether two expressions are equal as functions of their variables. */
     static boolean equal(MathExpression left, MathExpression right) {
         return left.equals(right) || approximate(left, right) || isZero(left, right);
     }
 
-    /** True for a constant between -1 and 1 but 0. */
+    /** Returns whether the expression is a nonzero constant with magnitude below 1. */
     static boolean isBelowOne(MathExpression expression) {
         if (Evaluation.hasVariables(expression)) {
             return false;
@@ -64,7 +64,7 @@ final class Values {
                 && (factor == Factor.ANY || first.real().signum() > 0);
     }
 
-    /** Which factors count. */
+    /** The allowed sign of a proportionality factor. */
     enum Factor {
         ANY,
         POSITIVE
@@ -81,7 +81,10 @@ final class Values {
         return true;
     }
 
-    /** Both values at a point, scaled so that what agrees differs by less than {@link #AGREEING} digits; or none. */
+    /**
+     * Evaluates both at a point, scaled so that equal values agree to {@link #AGREEING} decimal places; empty on
+     * failure.
+     */
     private static List<Apcomplex> at(int point, MathExpression left, MathExpression right) {
         try {
             long spread = Math.max(spread(point, left), spread(point, right));
@@ -105,7 +108,7 @@ final class Values {
         return difference.equals(Apcomplex.ZERO) || difference.scale() < -AGREEING;
     }
 
-    /** True if one of two is a decimal number that the other, exact one rounds to. */
+    /** Returns whether one side is a decimal approximation of the other, exact side. */
     private static boolean approximate(MathExpression left, MathExpression right) {
         Optional<BigDecimal> first = decimal(left);
         Optional<BigDecimal> second = decimal(right);

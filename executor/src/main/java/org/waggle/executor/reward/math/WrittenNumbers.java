@@ -5,9 +5,9 @@ import com.google.re2j.Pattern;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Other ways of writing numbers, in digits with a point, and with thousands apart by commas or not at all. */
+/** Normalizes number formats to digits with a decimal point, and at most commas as thousands separators. */
 final class WrittenNumbers {
-    /** GSM8K's {@code <<48/2=24>>24}: a note for a calculator, before its result. */
+    /** GSM8K's calculator annotations, as in {@code <<48/2=24>>24}. */
     private static final Pattern CALCULATOR = Pattern.compile("<<[^<>\\n]*=[^<>\\n]*>>");
 
     private static final Map<String, String> FRACTIONS =
@@ -17,7 +17,7 @@ final class WrittenNumbers {
 
     private static final Pattern POWER = Pattern.compile("([0-9])([" + SUPERSCRIPTS + "]+)");
 
-    /** {@code 6 x 10^5}. */
+    /** Scientific notation such as {@code 6 x 10^5}. */
     private static final Pattern POWER_OF_TEN = Pattern.compile("([0-9]) ?[xX] ?(10\\^)");
 
     private static final Pattern SPACE = Pattern.compile("[\\x{00A0}\\x{2009}\\x{202F}]");
@@ -27,7 +27,7 @@ final class WrittenNumbers {
             "(^|[^0-9A-Za-z.,_'])([0-9]{1,3}(?:\\.[0-9]{3})+,[0-9]{1,2}|[0-9]{1,3}(?:\\.[0-9]{3}){2,10}"
                     + "|[0-9]{1,3}(?:[_'][0-9]{3}){1,10}|(?:₹|Rs\\.?) ?[0-9]{1,2}(?:,[0-9]{2}){1,10},[0-9]{3})([^0-9]|$)");
 
-    /** {@code 1,05}: no second value of a list begins with a zero. */
+    /** A decimal comma as in {@code 1,05}, recognizable because a list item would have no leading zero. */
     private static final Pattern DECIMAL_COMMA = Pattern.compile("([0-9]),(0[0-9]|0[0-9]{3,20})([^0-9,]|$)");
 
     private static final Pattern DOLLARS_AND_CENTS =
@@ -35,7 +35,7 @@ final class WrittenNumbers {
 
     private WrittenNumbers() {}
 
-    /** The text with such numbers written anew. */
+    /** Returns the text with its numbers normalized. */
     static String inDigits(String text) {
         String plain = POWER_OF_TEN
                 .matcher(powers(text.replace('\u2212', '-').replace('\u2013', '-')))

@@ -1,4 +1,4 @@
-/** Mathematical answers: found in a text, read, and compared by value. */
+/** Extracts math answers from text, parses them and compares them by value. */
 @NullMarked
 package org.waggle.executor.reward.math;
 
