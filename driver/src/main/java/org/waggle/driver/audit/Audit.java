@@ -18,24 +18,24 @@ import org.waggle.driver.store.RolloutReader;
 import org.waggle.driver.store.RolloutTable;
 
 /**
- * Checks a run from its files alone, without its recipe, Spark or a model: that every file of every checkpoint is as
- * its manifest says, and that ledger, metrics and samples tell one history in which no step and no group was lost or
- * trained on twice. It reads everything once and writes nothing; the run may go on meanwhile.
+ * Verifies a run from its files alone, without its recipe, Spark or a model. Every checkpoint must match its manifest,
+ * and the ledger, metrics and samples must agree that no step or group was lost or trained on twice. The audit reads
+ * everything once and writes nothing, so the run may be active.
  */
 public final class Audit {
     private final Storage storage;
     private final RunFolder folder;
     private final List<Finding> findings = new ArrayList<>();
 
-    /** An audit of a run. */
+    /** Creates an audit of a run. */
     public Audit(Storage storage, RunFolder folder) {
         this.storage = storage;
         this.folder = folder;
     }
 
-    /** Reads the run and says what was found. */
+    /** Runs all checks and returns the report. */
     public AuditReport run() {
-        // The ledger last: what is in it was in the metrics before.
+        // Read the ledger after the checkpoints: a running driver writes it before their manifests.
         List<Manifest> checkpoints = checkpoints();
         History history = new History(checkpoints, lines(), ledger());
         findings.addAll(MetricsCheck.of(history));
@@ -82,7 +82,10 @@ public final class Audit {
         });
     }
 
-    /** Samples may be removed with the checkpoint after them, the ledger never is. */
+    /**
+     * Returns the first step with retained samples, or 0 if none were removed. Retention deletes samples with the
+     * following checkpoint, but never ledger entries.
+     */
     private int samplesFrom(History history) {
         List<Integer> kept = new RolloutTable(storage, folder.rollouts()).steps();
         int first = kept.isEmpty() ? history.lastStep() + 1 : kept.get(0);

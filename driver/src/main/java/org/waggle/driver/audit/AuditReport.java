@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * What an audit has read and found.
+ * The result of an audit.
  *
- * @param run the run folder, as a person would type it
- * @param checkpoints finished checkpoints whose manifest can be read
- * @param lastStep step of the newest of them, 0 for none: the end of the history that survives
- * @param steps lines of the metrics
- * @param entries entries of the ledger up to the last step
- * @param samples rows of the samples up to the last step
- * @param samplesFrom the first step whose samples are kept, if those of earlier ones are not; else 0
+ * @param run the run folder, formatted for display
+ * @param checkpoints number of committed checkpoints with a readable manifest
+ * @param lastStep step of the newest of them, where the committed history ends; 0 for none
+ * @param steps number of metrics lines
+ * @param entries number of ledger entries up to the last step
+ * @param samples number of sample rows up to the last step
+ * @param samplesFrom the first step with retained samples if earlier ones were removed; otherwise 0
  * @param findings empty for a clean run
  */
 public record AuditReport(
@@ -31,12 +31,12 @@ public record AuditReport(
         findings = List.copyOf(findings);
     }
 
-    /** Whether nothing was found. */
+    /** Returns whether there are no findings. */
     public boolean isClean() {
         return findings.isEmpty();
     }
 
-    /** For people: one line for what was read, one a finding; with line breaks. */
+    /** Formats a summary line and one line per finding, each ending in a newline. */
     public String text() {
         StringBuilder text = new StringBuilder("%s: %s. %d checkpoints, the latest after step %d; "
                 .formatted(
@@ -54,7 +54,7 @@ public record AuditReport(
         return text.toString();
     }
 
-    /** For programs: one JSON object, with a line break. */
+    /** Formats the report as a JSON object with a trailing newline. */
     public String json() {
         ObjectNode json = new ObjectMapper().createObjectNode();
         json.put("run", run)

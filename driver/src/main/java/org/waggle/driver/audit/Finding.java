@@ -1,7 +1,7 @@
 package org.waggle.driver.audit;
 
 /**
- * Something that is not as it must be.
+ * An inconsistency found by an audit.
  *
  * @param where file or folder within the run's folder
  * @param what one sentence without a full stop

@@ -8,29 +8,29 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
- * What the files of a run say of the history that survives: up to its newest finished checkpoint. Later lines and
- * entries are of a driver that is still at work, or was killed; the next one makes those steps again.
+ * A run's recorded history, which is committed up to its newest checkpoint. Later lines and entries come from a running
+ * or killed driver, and a resume repeats those steps.
  *
- * @param checkpoints the finished ones whose manifest can be read, oldest first
- * @param lines all lines of the metrics
- * @param ledger entries by the step of the checkpoint that they were written for, rising
+ * @param checkpoints committed checkpoints with a readable manifest, oldest first
+ * @param lines all metrics lines
+ * @param ledger entries by the step of their checkpoint, ascending
  */
 record History(List<Manifest> checkpoints, List<MetricsLine> lines, SortedMap<Integer, List<LedgerEntry>> ledger) {
-    /** The last step that survives, 0 for none. */
+    /** Returns the last committed step, 0 for none. */
     int lastStep() {
         return checkpoints.isEmpty()
                 ? 0
                 : checkpoints.get(checkpoints.size() - 1).step();
     }
 
-    /** The entries that survive. */
+    /** Returns the committed ledger entries. */
     List<LedgerEntry> entries() {
         return ledger.headMap(lastStep() + 1).values().stream()
                 .flatMap(List::stream)
                 .toList();
     }
 
-    /** Optimizer updates after each step of the metrics; 0 after step 0. */
+    /** Returns the cumulative number of optimizer updates by step; 0 at step 0. */
     SortedMap<Integer, Long> updates() {
         SortedMap<Integer, Long> updates = new TreeMap<>();
         updates.put(0, 0L);

@@ -11,8 +11,8 @@ import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
- * Each (node, group, epoch, mini-batch) was consumed once, by an update of its step; each update of a step with samples
- * has consumed something; each entry lies in the file of the first checkpoint after it.
+ * Checks the ledger. Each (node, group, epoch, mini-batch) must be consumed once, by an update of its step. Each update
+ * of a step with samples must consume something. Each entry must be in the next checkpoint's file.
  */
 final class LedgerCheck {
     private static final String SAMPLES = "completions/count";

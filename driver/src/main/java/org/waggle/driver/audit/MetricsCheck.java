@@ -5,7 +5,7 @@ import java.util.List;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** Each node has one line for each step, without a gap, and its updates are those of the checkpoints. */
+/** Checks that the metrics have consecutive steps, and update counts that match the checkpoints. */
 final class MetricsCheck {
     private static final String WHERE = "metrics.jsonl";
 

@@ -12,8 +12,8 @@ import org.waggle.driver.store.ConsumedSample;
 import org.waggle.driver.store.RolloutReader;
 
 /**
- * Samples and ledger say the same: what a sample says it was consumed by is in the ledger, and the other way round.
- * Each sample is there once. Steps whose samples are gone are left out.
+ * Checks that samples and ledger agree on which updates consumed each group, and that no sample is duplicated. Skips
+ * steps whose samples were removed.
  */
 final class SampleCheck {
     private final RolloutReader reader;
@@ -24,7 +24,7 @@ final class SampleCheck {
         this.reader = reader;
     }
 
-    /** What was found, and how many samples were read. */
+    /** The findings, and the number of samples read. */
     record Checked(List<Finding> findings, long samples) {}
 
     private record Consumption(int node, String group, long update) implements Comparable<Consumption> {
@@ -40,9 +40,9 @@ final class SampleCheck {
     }
 
     /**
-     * Checks steps.
+     * Checks the committed steps among those given.
      *
-     * @param steps those that have samples
+     * @param steps the steps with stored samples
      */
     static Checked of(History history, RolloutReader reader, List<Integer> steps) {
         SampleCheck check = new SampleCheck(reader);

@@ -1,4 +1,4 @@
-/** Whether what lies in a run's folder is whole: nothing lost, nothing trained on twice. */
+/** Verifies a run folder's integrity: nothing lost, nothing trained on twice. */
 @NullMarked
 package org.waggle.driver.audit;
 

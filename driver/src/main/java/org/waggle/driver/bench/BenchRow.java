@@ -1,25 +1,23 @@
 package org.waggle.driver.bench;
 
 /**
- * One thing that was measured.
+ * One benchmark result.
  *
- * @param what its name
- * @param value what was measured
- * @param unit unit of the value
- * @param remark what it is to be compared with; empty for a limit of the machine
+ * @param what its label
+ * @param remark a figure for comparison; empty for a hardware limit
  */
 public record BenchRow(String what, double value, String unit, String remark) {
     private static final double PERCENT = 100;
 
-    /** A limit of the machine. */
+    /** Returns a row for a hardware limit. */
     public static BenchRow limit(String what, double value, String unit) {
         return new BenchRow(what, value, unit, "");
     }
 
     /**
-     * A speed beside what the machine would allow.
+     * Returns a row that compares a throughput with a bound.
      *
-     * @param target share of the bound that should be reached
+     * @param target fraction of the bound that should be reached
      */
     public static BenchRow share(String what, double value, String unit, double bound, double target) {
         String remark = "%.0f %% of %,.0f (target %.0f %%%s)"

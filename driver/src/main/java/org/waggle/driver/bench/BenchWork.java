@@ -16,16 +16,16 @@ import org.waggle.executor.gradient.GradientWorker;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * What a step of a recipe gives its gradient lanes, with tokens of no meaning: every lane trains on as many groups, by
- * the workers, micro-batches and objective that training has.
+ * A synthetic training batch shaped like a recipe's step. Every lane trains on the same number of groups of dummy
+ * tokens, with the real worker, micro-batching and objective.
  *
- * @param groups groups of a lane
- * @param samples completions of a group
+ * @param groups groups per lane
+ * @param samples completions per group
  * @param completionTokens length of a completion
  * @param worker computes gradients
  */
 public record BenchWork(int groups, int samples, int completionTokens, GradientWorker worker) {
-    /** What the chat template makes of a short question. */
+    /** The length of a short question after the chat template is applied. */
     static final int PROMPT_TOKENS = 46;
 
     /** The work of a recipe's only phase, whose completions all have the full length. */
@@ -52,27 +52,27 @@ public record BenchWork(int groups, int samples, int completionTokens, GradientW
     }
 
     /**
-     * Tokens a second of lanes side by side: those that have to be computed, a prompt once for its group and of each
-     * completion all but the last.
+     * Measures the total throughput of concurrent lanes. Counts only computed tokens: each prompt once per group, and
+     * all but the last token of each completion.
      */
     double tokensPerSecond(Policy policy, LaneTimer timer) {
         List<TrainingItem> items = items(policy.shape().vocabulary());
         double seconds = timer.seconds(() -> {
             try (GradientAccumulator gradient = policy.accumulator()) {
                 worker.run(items, gradient, null);
-                // A GPU still computes.
+                // Wait for the GPU to finish.
                 gradient.slice(0, 1);
             }
         });
         return timer.lanes() * tokens() / seconds;
     }
 
-    /** Tokens of a lane that the head scores. */
+    /** Returns the tokens per lane that pass through the LM head. */
     long scored() {
         return (long) groups * samples * completionTokens;
     }
 
-    /** Tokens that a lane has to compute. */
+    /** Returns the tokens per lane that pass through the layers. */
     long tokens() {
         return (long) groups * (PROMPT_TOKENS + (long) samples * (completionTokens - 1));
     }

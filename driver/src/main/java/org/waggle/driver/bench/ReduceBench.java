@@ -29,8 +29,8 @@ import org.waggle.executor.policy.PolicyCache;
 import scala.Tuple2;
 
 /**
- * Gradients of the size of a model, through the run's own stages: each lane's is shuffled by shard, added to the
- * others', and AdamW makes the next weights of the sum. Making them costs next to nothing here.
+ * Benchmarks gradient aggregation with the real stages: each lane's gradient is shuffled by shard, summed and applied
+ * by AdamW. The model-sized gradients are synthetic, and cost almost nothing to produce.
  *
  * @param context lanes, shards and model
  * @param optimizer settings of AdamW
@@ -137,7 +137,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
         FloatBuffer values = ByteBuffer.allocateDirect(Math.toIntExact(size * Float.BYTES))
                 .order(ByteOrder.nativeOrder())
                 .asFloatBuffer();
-        // Zeros would flatter a session that compresses its shuffles.
+        // Zeros would be unrealistically fast with shuffle compression.
         for (int i = 0; i < size; i++) {
             values.put(i, (float) (i * SCRAMBLE) / Integer.MAX_VALUE);
         }

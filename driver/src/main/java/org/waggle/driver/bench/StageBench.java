@@ -16,13 +16,11 @@ import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * What the lanes of one JVM compute with a policy, beside what its matrix products alone would allow on the same
- * threads: those of every token that goes through the layers, and through the head where it is drawn or scored.
+ * Compares the throughput of one JVM's lanes with that of the policy's matrix multiplications alone, on the same
+ * threads. That bound includes the layers for every token, and the LM head for sampled or scored tokens.
  *
- * @param policy what is measured
- * @param settings how it computes
- * @param lanes number of lanes that work side by side
- * @param work what a step of training gives the lanes
+ * @param lanes number of concurrent lanes
+ * @param work each lane's training batch
  */
 public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes, BenchWork work) {
     private static final int SEQUENCES = 32;
@@ -33,16 +31,16 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
     private static final double TARGET = 0.7;
     private static final int RANK = 16;
 
-    /** Share of the time of a pass for all weights. */
+    /** Target time of LoRA training, relative to full fine-tuning. */
     private static final double ADAPTER_COST = 0.85;
 
-    /** Multiple of the time of decoding with the base alone. */
+    /** Target time of decoding with an adapter, relative to the base model alone. */
     private static final double ADAPTER_DECODING_COST = 1.15;
 
     private static final double GIGA = 1e9;
     private static final String SPEED = "tokens/s";
 
-    /** Measures one thing after the other and gives each row as soon as it is there. */
+    /** Runs the benchmarks in turn, emitting each row as it is measured. */
     public void run(Consumer<BenchRow> rows) {
         LaneTimer timer = new LaneTimer(lanes);
         EngineBench engine = new EngineBench(policy.policy(), timer);
@@ -98,7 +96,7 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
                         BenchRow.limit(name("entropies, recorded steps beside plain ones, differ by"), nats, "nats")));
     }
 
-    /** The better speed of both orders. */
+    /** Benchmarks matrix multiplication in both memory layouts, and returns the higher throughput. */
     private double products(EngineBench engine, int rows, Consumer<BenchRow> told) {
         double best = 0;
         for (EngineBench.Order order : EngineBench.Order.values()) {

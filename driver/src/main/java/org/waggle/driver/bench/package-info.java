@@ -1,4 +1,4 @@
-/** How fast the parts of a step are on this machine, beside what it allows. */
+/** Benchmarks the stages of a training step against this machine's limits. */
 @NullMarked
 package org.waggle.driver.bench;
 

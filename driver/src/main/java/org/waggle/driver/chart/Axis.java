@@ -11,9 +11,7 @@ import java.util.stream.IntStream;
  * @param step distance between ticks
  */
 record Axis(double low, double high, double step) {
-    /**
-     * An axis that begins and ends at quarters of a tick, with about {@code ticks} ticks; over [0, 1] without values.
-     */
+    /** Returns an axis with about {@code ticks} ticks, rounded outward to quarter ticks; [0, 1] without values. */
     static Axis rounded(DoubleStream values, int ticks) {
         double[] finite = values.filter(Double::isFinite).toArray();
         double low = DoubleStream.of(finite).min().orElse(0);
@@ -30,7 +28,7 @@ record Axis(double low, double high, double step) {
         return new Axis(Math.floor(low / grain + 1e-9) * grain, Math.ceil(high / grain - 1e-9) * grain, step);
     }
 
-    /** An axis over exactly these values, for steps and counts that begin and end where they do. */
+    /** Returns an axis that spans exactly these values, with integer ticks for steps and counts. */
     static Axis exact(DoubleStream values, int ticks) {
         double[] finite = values.filter(Double::isFinite).toArray();
         double low = DoubleStream.of(finite).min().orElse(0);
@@ -48,7 +46,7 @@ record Axis(double low, double high, double step) {
                 .toArray();
     }
 
-    /** Where a value lies between the axis' ends, 0 to 1. */
+    /** Returns a value's relative position on the axis, from 0 to 1. */
     double share(double value) {
         return (value - low) / (high - low);
     }

@@ -3,25 +3,19 @@ package org.waggle.driver.chart;
 import java.util.List;
 
 /**
- * What a chart shows.
+ * A chart's data and labels.
  *
- * @param title what is measured
  * @param x label of the horizontal axis
  * @param y label of the vertical axis, with its unit
  * @param series its lines, at least one
- * @param marks where something began, such as a phase; rising; the horizontal axis covers them too
- * @param range what the vertical axis covers
+ * @param marks events such as phase starts, ascending; the horizontal axis covers them too
+ * @param range the range of the vertical axis
  */
 public record Chart(String title, String x, String y, List<Series> series, List<Mark> marks, Range range) {
-    /**
-     * A place on the horizontal axis.
-     *
-     * @param x where
-     * @param label what begins there
-     */
+    /** A labelled position on the horizontal axis, such as the start of a phase. */
     public record Mark(double x, String label) {}
 
-    /** What the vertical axis covers. */
+    /** The range of the vertical axis. */
     public enum Range {
         /** The values, and 0 if it is near. */
         VALUES,

@@ -14,7 +14,7 @@ public final class ChartPainter {
 
     private ChartPainter() {}
 
-    /** Lines, with their bands, error bars and gaps. */
+    /** Renders a line chart, with bands, error bars and gaps. */
     public static String lines(Chart chart) {
         List<Series> series = chart.series().stream().map(Thinning::thin).toList();
         Frame frame = frame(chart, series);
@@ -27,7 +27,7 @@ public final class ChartPainter {
         return figure(chart, svg.close(), "line");
     }
 
-    /** Areas on top of each other, the first series at the bottom; all series have the same places. */
+    /** Renders a stacked area chart, with the first series at the bottom. All series must share their x values. */
     public static String stacked(Chart chart) {
         List<Series> parts = chart.series().stream().map(Thinning::thin).toList();
         List<Series> areas = new ArrayList<>();

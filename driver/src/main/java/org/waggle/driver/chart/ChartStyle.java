@@ -6,11 +6,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** How pages with charts look, in light and dark, on a screen and a phone, without a network. */
+/** Self-contained CSS for chart pages, in light and dark mode, on desktop and mobile. */
 public final class ChartStyle {
     private ChartStyle() {}
 
-    /** The style sheet, to be put into the page itself. */
+    /** Returns the style sheet to inline in the page. */
     public static String css() {
         try (InputStream in = Objects.requireNonNull(ChartStyle.class.getResourceAsStream("style.css"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Draws one series into a frame. */
 record Curve(Frame frame, Series series, String colour) {
-    /** More markers than this run into each other; the spread is a band then. */
+    /** Maximum number of markers. More would overlap, so a band replaces their error bars. */
     private static final int MARKERS = 60;
 
     void draw(Svg svg) {

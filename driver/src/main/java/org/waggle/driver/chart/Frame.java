@@ -6,8 +6,8 @@ import java.util.function.IntFunction;
 import org.waggle.driver.metrics.NumberText;
 
 /**
- * Axes, grid, labels and marks of a chart, and where values lie in it. Sizes are in the units of the drawing, chosen so
- * that its text can still be read when it is as wide as a phone.
+ * Draws a chart's axes, grid, labels and marks, and maps values to coordinates. Sizes are in SVG units, chosen so that
+ * text stays legible on a phone.
  */
 record Frame(Axis x, Axis y) {
     static final int TICKS = 5;
@@ -27,7 +27,7 @@ record Frame(Axis x, Axis y) {
         return HEIGHT - BOTTOM - y.share(Math.max(y.low(), Math.min(y.high(), value))) * (HEIGHT - TOP - BOTTOM);
     }
 
-    /** A point of a path. */
+    /** Formats a data point as SVG path coordinates. */
     String point(double valueX, double valueY) {
         return String.format(Locale.ROOT, "%.1f %.1f", acrossOf(valueX), downOf(valueY));
     }
@@ -63,7 +63,7 @@ record Frame(Axis x, Axis y) {
         }
     }
 
-    /** Draws an area for each place that tells what lies there. */
+    /** Draws a tooltip area around each x value. */
     void tips(Svg svg, double[] places, IntFunction<String> words) {
         for (int place = 0; place < places.length; place++) {
             double from = place == 0 ? LEFT : acrossOf((places[place - 1] + places[place]) / 2);

@@ -1,10 +1,10 @@
 package org.waggle.driver.chart;
 
-/** Text that becomes part of a page. */
+/** HTML escaping. */
 public final class Markup {
     private Markup() {}
 
-    /** The text with everything replaced that HTML could take for markup, in content and in quoted attributes. */
+    /** Escapes text for HTML content and quoted attributes. */
     public static String escape(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
         text.codePoints().forEach(point -> append(escaped, point));

@@ -1,14 +1,14 @@
 package org.waggle.driver.chart;
 
-/** A whole HTML page in one file: no script, no font, no picture from elsewhere. It is well-formed XML too. */
+/** Builds self-contained HTML pages, without scripts or external fonts and images. They are also well-formed XML. */
 public final class Page {
     private Page() {}
 
     /**
-     * The page.
+     * Returns a complete page.
      *
      * @param title plain text
-     * @param body HTML; what it quotes is escaped already
+     * @param body HTML whose text is already escaped
      */
     public static String of(String title, String body) {
         return """
@@ -28,17 +28,15 @@ public final class Page {
             """.formatted(Markup.escape(title), ChartStyle.css(), body);
     }
 
-    /** A block that is closed until it is clicked on. */
+    /** Renders a collapsed block of preformatted text. */
     public static String collapsed(String summary, String preformatted) {
         return "<details><summary>%s</summary><pre>%s</pre></details>\n"
                 .formatted(Markup.escape(summary), Markup.escape(preformatted));
     }
 
     /**
-     * One fact for the head of a page.
+     * Renders a name and value for the page's summary.
      *
-     * @param name what it is
-     * @param value its value
      * @param note a smaller line below; may be empty
      */
     public static String fact(String name, String value, String note) {

@@ -8,9 +8,8 @@ import java.util.stream.Stream;
  * One line of a chart.
  *
  * @param label its name in the legend
- * @param style how it is drawn
- * @param x where its values lie, rising, [points]
- * @param y its values, [points]; what is not finite leaves a gap
+ * @param x ascending positions, [points]
+ * @param y values, [points]; a non-finite value leaves a gap
  * @param low lower ends of the band or of the error bars, [points], or [0] for none
  * @param high upper ends, as long as {@code low}
  */

@@ -2,7 +2,7 @@ package org.waggle.driver.chart;
 
 import java.util.Locale;
 
-/** Writes the elements that charts are made of; looks come from the page's style by class. */
+/** Writes a chart's SVG elements, which are styled by the page's CSS classes. */
 final class Svg {
     private final StringBuilder text = new StringBuilder();
 
@@ -36,7 +36,7 @@ final class Svg {
                 x, y, Markup.escape(words));
     }
 
-    /** An invisible area that tells its words when the pointer is over it. */
+    /** Writes an invisible rectangle with a tooltip. */
     void tip(double x, double y, double width, double height, String words) {
         add(
                 "<rect class=\"tip\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"><title>%s</title></rect>\n",

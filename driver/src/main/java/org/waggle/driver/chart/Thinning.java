@@ -6,15 +6,15 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
- * Makes a long line short enough for a page: neighbouring values become their mean, and where the line has no spread of
- * its own the band is their smallest and largest, so that a peak stays visible.
+ * Downsamples a long series by averaging neighbouring values. A series without its own spread gets a min-max band, so
+ * that peaks stay visible.
  */
 final class Thinning {
     private static final int POINTS = 240;
 
     private Thinning() {}
 
-    /** The series itself if it is short or marked; else {@value #POINTS} points. */
+    /** Downsamples a series to {@value #POINTS} points, unless it is short or has markers. */
     static Series thin(Series series) {
         if (series.x().length <= POINTS || series.style() == Series.Style.MARKED) {
             return series;

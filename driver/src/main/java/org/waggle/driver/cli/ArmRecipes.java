@@ -16,8 +16,8 @@ import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.RunSurroundings;
 
 /**
- * The recipe of each arm and seed. What a recipe leaves to the machine is decided when the comparison begins, for all
- * arms: called again, also on another machine, it goes on with the recipes that it has kept.
+ * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A
+ * resumed comparison reuses the stored recipes, even on another machine.
  */
 final class ArmRecipes implements ArmRuns.Arms {
     private final RecipeOptions options;
@@ -25,11 +25,7 @@ final class ArmRecipes implements ArmRuns.Arms {
     private final Path folder;
     private final Map<String, Kept> recipes = new TreeMap<>();
 
-    /**
-     * The recipes of a comparison.
-     *
-     * @param folder where they are kept
-     */
+    /** Creates the recipes of a comparison, to be stored in {@code folder}. */
     ArmRecipes(RecipeOptions options, RunSurroundings around, Path folder) {
         this.options = options;
         this.around = around;
@@ -38,7 +34,7 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     private record Kept(Recipe recipe, String given) {}
 
-    /** Reads and tries the recipe of an arm, unless it was kept. */
+    /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
     Recipe read(String name, RecipeText text, List<String> overrides) {
         GivenRecipe given = RecipeOptions.given(text, overrides, around);
         Recipe recipe = isKept(name, given.text())
@@ -48,7 +44,7 @@ final class ArmRecipes implements ArmRuns.Arms {
         return recipe;
     }
 
-    /** Writes down what was read. */
+    /** Stores the new or changed recipes. */
     void keep() {
         Storage storage = around.storage();
         recipes.forEach((name, kept) -> {
@@ -85,7 +81,7 @@ final class ArmRecipes implements ArmRuns.Arms {
         return new Path(folder, name + ".yaml");
     }
 
-    /** As it was given, before its defaults were written in; written last. */
+    /** Returns the file of the recipe before defaults were applied, which is written last. */
     private Path given(String name) {
         return new Path(folder, name + ".given.yaml");
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle audit}: whether a run is whole, from its files alone. */
+/** {@code waggle audit}: verifies a run's integrity from its files alone. */
 @Command(
         name = "audit",
         description = {

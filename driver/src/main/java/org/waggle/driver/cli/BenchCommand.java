@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code waggle bench}: the limits of this machine, and how close the stages of a step come. */
+/** {@code waggle bench}: benchmarks the training stages against this machine's peak throughput. */
 @Command(
         name = "bench",
         description = {
@@ -111,8 +111,8 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     /**
-     * With every precision: on the GPU, or where there is none on the processors, first one lane that has all of them,
-     * then the recipe's lanes, which share them.
+     * Benchmarks every precision, on the GPU if there is one. On the CPU it runs one lane with all cores, and then the
+     * recipe's lanes sharing them.
      */
     private static void compute(Recipe recipe, Model model, OptionalInt gpu) {
         if (gpu.isPresent()) {
@@ -145,7 +145,7 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    /** On Spark as the user says, or in this JVM and then with an executor for each lane. */
+    /** Benchmarks aggregation on the user's Spark master, or else in this JVM and then with one executor per lane. */
     private void reduce(Recipe recipe, Model model) throws IOException {
         if (spark.isChosen()) {
             reduce(recipe, model, () -> spark.open(NAME));

@@ -100,7 +100,7 @@ final class CheckCommand implements Callable<Integer> {
         System.out.print(RunPlan.processor(read, storage));
         System.out.print(RunPlan.servers(read));
         tryData(read, storage);
-        // Last, so that a recipe for a cluster can be read and its data tried on any machine.
+        // Last, so that a cluster's recipe and data can be validated on any machine.
         requireMemory(new MemoryCheck(placed));
         return 0;
     }
@@ -109,7 +109,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!GpuSize.isAssumed(spark.conf())) {
             memory.requireGpu();
         }
-        // A stated GPU may be that of another machine.
+        // A configured GPU size may describe another machine.
         if (spark.isLocal() && !spark.conf().contains(GpuSize.SETTING)) {
             memory.requireMachine();
         }
@@ -133,7 +133,7 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /** The output stays a valid recipe. */
+    /** Prints text as YAML comments, so the output stays a valid recipe. */
     private static void comment(String text) {
         text.lines().forEach(line -> System.out.println("# " + line));
     }

@@ -113,7 +113,7 @@ final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    /** What is wrong with the first arm that can't be run; a recipe that is read tells its own mistakes. */
+    /** Returns the error of the first arm that can't run. An invalid recipe throws its own error when read. */
     private Optional<Objection> objection(ArmsFile file, ArmRecipes read) {
         return file.arms().stream()
                 .map(arm -> Files.isRegularFile(file(arm))

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code waggle evaluate}: measures a model on held-out problems, or a judge. */
+/** {@code waggle evaluate}: evaluates a model on held-out problems, or a reward function, reward model or LLM judge. */
 @Command(
         name = "evaluate",
         description = {
@@ -238,7 +238,7 @@ final class EvaluateCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Where the run keeps its problems, if the recipe asks for the same. */
+    /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */
     private static Optional<org.apache.hadoop.fs.Path> data(String source, RunFolders folders, Recipe recipe) {
         return Optional.of(source)
                 .filter(run -> DerivedTask.source(recipe.task()) instanceof RowTask && folders.isRun(run))
@@ -251,7 +251,7 @@ final class EvaluateCommand implements Callable<Integer> {
             return part.apply(RecipeOptions.complete(run + "/recipe.yaml", folders.recipe(run), List.of()))
                     .equals(part.apply(recipe));
         } catch (RunException e) {
-            // It may name a class whose jar isn't given, and isn't needed.
+            // The stored recipe may name a class from a missing jar that this evaluation doesn't need.
             return false;
         }
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle export}: a model of its own, of a run or of an adapter. */
+/** {@code waggle export}: exports a run's model or an adapter in Hugging Face format. */
 @Command(
         name = "export",
         description = {

@@ -18,11 +18,11 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** What a person sees when a command fails: one message, and an exit code that says who has to act. */
+/** Reports a failed command with one message and an exit code for the kind of failure. */
 final class Failures implements IExecutionExceptionHandler, IParameterExceptionHandler {
     static final String STACKTRACE = "--stacktrace";
 
-    /** The scheme of local paths, which a person doesn't type. */
+    /** The scheme of local paths, which is stripped from messages. */
     private static final Pattern LOCAL = Pattern.compile("\\bfile:(?=/)");
 
     private final BooleanSupplier stacktraces;
@@ -36,7 +36,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         return told(failure, command.getErr());
     }
 
-    /** Tells a failure, also one that isn't an exception. */
+    /** Prints an exception or error, and returns its exit code. */
     int told(Throwable failure, PrintWriter err) {
         boolean stacktrace = stacktraces.getAsBoolean();
         if (StopNotice.isStopping() && !stacktrace) {
@@ -62,9 +62,9 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         return FailureKind.INPUT.exitCode();
     }
 
-    /** The failure as a message for a person: Spark wraps what a task threw. */
+    /** Converts a failure to a user-facing one. It searches the causes, because Spark wraps task exceptions. */
     private static RunException known(Throwable failure) {
-        // It comes first, because whatever needed the library has reported a failure of its own.
+        // Checked first, because the code that needed the native library reports its own failure.
         Optional<RunException> noExec = NoExec.explain(failure);
         if (noExec.isPresent()) {
             return noExec.get();

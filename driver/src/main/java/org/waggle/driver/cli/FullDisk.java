@@ -7,16 +7,16 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Recognises in what Spark threw that a disk is full, its own or another: of what a task threw, Spark keeps at times
- * the text alone.
+ * Detects a full disk, Spark's or another, from exception messages. Spark sometimes keeps only the text of a task's
+ * exception.
  */
 final class FullDisk {
-    /** What the system says, by its names {@code ENOSPC} and {@code EDQUOT}. */
+    /** The system's messages for {@code ENOSPC} and {@code EDQUOT}. */
     private static final List<String> SIGNS = List.of("No space left on device", "Disk quota exceeded");
 
     private FullDisk() {}
 
-    /** A failure that has a sign, as a message that says what to do. */
+    /** Returns an error with a remedy, if a full disk caused the failure. */
     static Optional<RunException> told(Throwable failure) {
         return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .flatMap(cause -> String.valueOf(cause.getMessage()).lines())

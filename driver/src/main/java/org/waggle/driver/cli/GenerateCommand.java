@@ -37,7 +37,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle generate}: what a model says to prompts. */
+/** {@code waggle generate}: generates completions for prompts. */
 @Command(
         name = "generate",
         description = {
@@ -152,7 +152,7 @@ final class GenerateCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Without a prompt, it generates for the empty one. */
+    /** Generates media files, using the empty prompt if none is given. */
     private void writeOutputs(InferenceModel saved, MediaShape shape) {
         if (!chats.isEmpty()
                 || !system.isEmpty()
@@ -290,7 +290,7 @@ final class GenerateCommand implements Callable<Integer> {
                 });
     }
 
-    /** A prompt is shown with what continues it; of a chat only the answer. */
+    /** Returns the text to print before a completion: a plain prompt, or nothing for a chat. */
     private String shownBefore(Problem problem) {
         return chats.isEmpty() ? problem.prompt() : "";
     }

@@ -13,7 +13,7 @@ import org.waggle.executor.inference.Generator;
 import org.waggle.executor.tokenizer.Tokenizer;
 import picocli.CommandLine.Option;
 
-/** How tokens are drawn, for commands that generate; what isn't said comes from {@code generation_config.json}. */
+/** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
 final class GenerationOptions {
     private static final int MAX_TOKENS = 256;
 
@@ -59,17 +59,19 @@ final class GenerationOptions {
     private List<String> stop = List.of();
 
     /**
-     * The settings.
+     * Resolves the sampling settings.
      *
      * @param generation content of the model's {@code generation_config.json}
-     * @param room tokens that fit behind the longest prompt
-     * @param usual temperature where neither an option nor the model says one
+     * @param room context tokens left after the longest prompt
+     * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
      */
     SamplingSettings settings(JsonNode generation, int room, double usual) {
         return withLength(generation, fitting(generation, room), usual);
     }
 
-    /** The settings of episodes, whose observations the model's own length limit does not allow for. */
+    /**
+     * Returns the settings for episodes. Ignores the model's completion limit, which does not allow for observations.
+     */
     SamplingSettings ofEpisodes(Generator model, double usual) {
         return withLength(
                 model.generation(),

@@ -4,7 +4,7 @@ import java.util.OptionalInt;
 import org.waggle.executor.engine.Libtorch;
 import picocli.CommandLine.Option;
 
-/** What a process computes on. */
+/** The {@code --gpu} option, which selects the compute device. */
 final class GpuOption {
     @Option(
             names = "--gpu",
@@ -14,12 +14,12 @@ final class GpuOption {
                     + " assigns GPUs, so the only valid value is none.")
     private String asked = "";
 
-    /** As it was said; empty if nothing was. */
+    /** Returns the raw option value; empty if unset. */
     String asked() {
         return asked;
     }
 
-    /** The GPU that this process takes; empty to compute on the CPU. */
+    /** Returns this process's GPU index; empty for the CPU. */
     OptionalInt ofThisProcess() {
         return Libtorch.gpu(asked);
     }

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.ZipFile;
 
-/** Jars of the user's: this JVM sees their classes, and Spark hands them to its executors. */
+/** Makes the user's jars available to this JVM and to Spark's executors. */
 final class Jars {
-    /** Where Spark looks, in system properties too. */
+    /** Spark's jar list setting, which it also reads from system properties. */
     private static final String SPARK_JARS = "spark.jars";
 
     private Jars() {}
 
     /**
-     * Adds jars to what the thread's class loader finds.
+     * Adds jars to the thread's context class loader and to {@code spark.jars}.
      *
      * @throws IllegalArgumentException if one is not a jar
      */

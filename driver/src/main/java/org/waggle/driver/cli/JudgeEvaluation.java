@@ -22,18 +22,18 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 
 /**
- * Measures a judge: on answers that are known to be right or wrong, or by texts that say nothing.
+ * Evaluates a reward on labelled completions, or on content-free phrases.
  *
- * @param options who judges, and how
- * @param seed of the rewards and of the task
- * @param model whose tokens rewards count; null for those that count none
+ * @param options select and configure the reward
+ * @param seed for the rewards and the task
+ * @param model provides the tokenizer; null if no reward counts tokens
  */
 record JudgeEvaluation(
         TaskOptions options, Seed seed, @Nullable ModelSpec model) {
     /**
-     * How well the judge ranks the answers of a file, as a person or a program reads it.
+     * Measures how well the reward ranks a file's completions, and returns a table or JSON.
      *
-     * @param threshold score from which an answer is taken for right, if that is measured too
+     * @param threshold minimum score of a correct completion, if classification is measured too
      * @param comparesFilters whether the filters of PF-PPO are compared too
      */
     String ranked(Path file, OptionalDouble threshold, boolean comparesFilters) {
@@ -43,7 +43,7 @@ record JudgeEvaluation(
         return options.json() ? Measurements.means(measured) : Measurements.table(measured);
     }
 
-    /** How often the judge is fooled on the problems of a task, as a person or a program reads it. */
+    /** Measures the reward's false positive rates on a task's problems, and returns a table or JSON. */
     String fooled(TaskFiles files) {
         TaskRecipe given = options.recipe();
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** What {@code evaluate} measures of a judge, instead of a model. */
+/** The options of {@code evaluate} that evaluate a reward instead of a policy. */
 final class JudgeOptions {
     private static final String RANKED = "--ranked";
     private static final String FOOL = "--fool";
@@ -51,24 +51,24 @@ final class JudgeOptions {
         return filters;
     }
 
-    /** The file of answers that are ranked. */
+    /** Returns the file given with {@code --ranked}. */
     Optional<Path> ranked() {
         return Optional.ofNullable(ranked);
     }
 
-    /** Score from which a ranked answer is taken for right, if that is measured too. */
+    /** Returns the minimum score of a correct completion, only if {@code --threshold} was given explicitly. */
     OptionalDouble threshold(CommandSpec command, double said) {
         return command.commandLine().getParseResult().hasMatchedOption(THRESHOLD)
                 ? OptionalDouble.of(said)
                 : OptionalDouble.empty();
     }
 
-    /** Whether a judge is measured. */
+    /** Returns whether a reward evaluation was requested. */
     boolean isGiven() {
         return ranked != null || fool || filters;
     }
 
-    /** Refuses what goes with a model or with another measurement: nobody should think that it counted. */
+    /** Rejects options that do not apply to this evaluation, so that none is silently ignored. */
     void check(CommandSpec command) {
         ParseResult parsed = command.commandLine().getParseResult();
         if (ranked == null && !fool) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code waggle logprobs}: how likely a model finds texts, token by token. */
+/** {@code waggle logprobs}: computes per-token log-probabilities and entropies. */
 @Command(
         name = "logprobs",
         description = {
@@ -76,7 +76,7 @@ final class LogprobsCommand implements Callable<Integer> {
                     "Invalid line %d: %d tokens (must be 1 to %d, the model's context length)",
                     line.number(), ids.length, most);
         }
-        // The last token predicts too: of whatever follows it, the entropy is shown.
+        // Append a dummy token to get the entropy after the last real token.
         int[] followed = Arrays.copyOf(ids, ids.length + 1);
         TokenScores scores = model.policy().score(TokenBatch.of(List.of(followed), new int[] {1}), 1);
         if (!scores.areFinite()) {

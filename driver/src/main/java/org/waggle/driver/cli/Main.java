@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The command {@code waggle}: without a subcommand it says which there are. */
+/** The {@code waggle} command, which requires a subcommand. */
 @Command(
         name = "waggle",
         mixinStandardHelpOptions = true,
@@ -81,11 +81,7 @@ public final class Main implements Runnable {
         }
     }
 
-    /**
-     * Runs the command line and ends the process with its exit code, except for what went well in a driver on YARN.
-     *
-     * @param args as typed after {@code waggle}
-     */
+    /** Runs the command line and exits with its code. On success in YARN cluster mode, it returns instead. */
     public static void main(String[] args) {
         int code = run(args);
         if (code != 0 || !isApplicationMaster()) {
@@ -94,7 +90,7 @@ public final class Main implements Runnable {
     }
 
     /**
-     * YARN's master of a driver in a container takes it for failed, and starts it again, if it ends the process itself.
+     * Returns whether this is a driver in YARN cluster mode. YARN treats its exit call as a failure and restarts it.
      */
     private static boolean isApplicationMaster() {
         return "yarn".equals(System.getProperty("spark.master"))
@@ -122,7 +118,7 @@ public final class Main implements Runnable {
         try {
             return command.execute(args);
         } catch (Error e) {
-            // Picocli hands over exceptions only, and a person wants a message also when memory runs out.
+            // Picocli handles only exceptions, but an OutOfMemoryError needs a message too.
             return failures.told(e, command.getErr());
         }
     }

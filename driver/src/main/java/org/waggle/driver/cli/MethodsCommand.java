@@ -6,7 +6,7 @@ import org.waggle.common.recipe.MethodReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle methods}: what a phase can be called by. */
+/** {@code waggle methods}: lists and describes the available methods. */
 @Command(
         name = "methods",
         description = {

@@ -11,7 +11,7 @@ import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.QuantizedModels;
 import picocli.CommandLine.Option;
 
-/** Which of the models of a run a command works with. */
+/** Options that select a model's checkpoint, node and quantization. */
 final class ModelOptions {
     @Option(
             names = "--checkpoint",
@@ -33,7 +33,7 @@ final class ModelOptions {
         return new ModelChoice(checkpoint, node);
     }
 
-    /** The checkpoint that was asked for; 0 if none was. */
+    /** Returns the requested checkpoint step; 0 if unset. */
     int checkpoint() {
         return checkpoint == null ? 0 : checkpoint;
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** What a run needs at least: without a recipe, or in place of what one says. */
+/** Options for a run's model, data, reward and method, which replace a recipe or override its values. */
 final class PartOptions {
     @Option(
             names = "--model",
@@ -58,7 +58,7 @@ final class PartOptions {
         return model != null || data != null || reward != null;
     }
 
-    /** The recipe of a file; without one it is empty, and has the name of the model. */
+    /** Reads a recipe file. Without one, returns an empty recipe named after the model. */
     RecipeText recipe(@Nullable String file, Storage storage) {
         if (file != null) {
             return RecipeText.of(file, storage);
@@ -67,7 +67,7 @@ final class PartOptions {
         return new RecipeText(name == null ? "run" : name.toString(), "{}");
     }
 
-    /** What they replace in a recipe, and then other overrides. */
+    /** Returns these options as recipe overrides, followed by {@code others}. */
     List<String> with(List<String> others, Storage storage) {
         List<String> overrides = new ArrayList<>();
         if (model != null) {

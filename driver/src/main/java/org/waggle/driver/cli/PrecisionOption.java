@@ -8,7 +8,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.inference.InferenceModel;
 import picocli.CommandLine.Option;
 
-/** The type that a command computes in. */
+/** The {@code --precision} option, which selects the compute dtype. */
 final class PrecisionOption {
     @Option(
             names = "--precision",
@@ -17,7 +17,7 @@ final class PrecisionOption {
                     "Compute dtype: float32 or bfloat16 (default: the run's precision; float32 for a model folder).")
     private @Nullable Precision precision;
 
-    /** What replaces values of a recipe, and last what was asked for here. */
+    /** Returns the recipe overrides with this option appended, if it is set. */
     List<String> after(List<String> overrides) {
         List<String> all = new ArrayList<>(overrides);
         if (precision != null) {

@@ -47,7 +47,7 @@ final class RecipeOptions {
         return all;
     }
 
-    /** A recipe that is to be run, with its models and its first problems tried. */
+    /** Resolves a recipe for training, and validates its models and first problems. */
     static Recipe tried(RecipeText recipe, List<String> overrides, RunSurroundings around) {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
@@ -57,12 +57,12 @@ final class RecipeOptions {
         return tried;
     }
 
-    /** A recipe as it was given, of which nothing is looked at. */
+    /** Parses a recipe with its overrides, without inspecting its models or data. */
     static GivenRecipe given(RecipeText recipe, List<String> overrides, RunSurroundings around) {
         return new RecipeReader(components(), around).given(recipe.name(), recipe.text(), overrides);
     }
 
-    /** A recipe as people write them, which isn't run as it is. */
+    /** Resolves a user's recipe without the checks for training. */
     static Recipe read(RecipeText recipe, List<String> overrides, RunSurroundings around) {
         return new RecipeReader(components(), around).read(recipe.name(), recipe.text(), overrides);
     }
@@ -82,7 +82,7 @@ final class RecipeOptions {
                 .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
     }
 
-    /** A recipe as it lies in a run folder. */
+    /** Formats a recipe as it is stored in a run folder. */
     String write(Recipe recipe) {
         return writer().write(recipe);
     }
@@ -91,7 +91,7 @@ final class RecipeOptions {
         return new RecipeWriter(components());
     }
 
-    /** A reader of parts of recipes, for commands that run on this machine. */
+    /** Returns a reader of recipe fragments, for commands that run locally. */
     static RecipeReader parts() {
         return new RecipeReader(components(), new SparkOptions().surroundings());
     }
@@ -100,7 +100,7 @@ final class RecipeOptions {
         return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
     }
 
-    /** A recipe that a run has kept, which says everything. */
+    /** Parses a run's stored recipe, which is already resolved. */
     static Recipe complete(String source, String text, List<String> overrides) {
         return new RecipeReader(components()).read(source, text, overrides);
     }

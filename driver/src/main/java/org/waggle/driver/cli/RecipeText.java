@@ -15,10 +15,10 @@ import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 
 /**
- * A recipe as it was given to a command: a file, a path that Hadoop knows, or its text in the command itself, where the
- * driver runs on a machine that has no such file.
+ * A recipe passed to a command: a local file, a Hadoop path, or an inline data URI for a driver on a machine without
+ * the file.
  *
- * @param name what messages call it
+ * @param name its name in messages
  * @param text YAML
  */
 record RecipeText(String name, String text) {
@@ -28,7 +28,7 @@ record RecipeText(String name, String text) {
     private static final Pattern URI = Pattern.compile("[a-z][a-z0-9+.-]+:.*");
 
     /**
-     * The recipe.
+     * Reads a recipe from a path or URI.
      *
      * @throws RunException if it can't be read
      */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle reward}: what rewards say of completions, before anybody trains on them. */
+/** {@code waggle reward}: scores completions, to test a reward before training. */
 @Command(
         name = "reward",
         description = {

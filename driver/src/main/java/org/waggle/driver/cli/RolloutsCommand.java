@@ -93,7 +93,7 @@ final class RolloutsCommand implements Callable<Integer> {
                             .query())
                     .createOrReplaceTempView(OutputTable.NAME);
             Dataset<Row> found = session.sql(sql);
-            // Scala writes to the stream that standard output was when it first wrote.
+            // Scala's Console caches System.out on first use.
             return Console.withOut(System.out, () -> {
                 found.show(limit, width);
                 return 0;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle scheduled}: the next run of a recipe that is run again and again. */
+/** {@code waggle scheduled}: trains the next run of a series. */
 @Command(
         name = "scheduled",
         description = {
@@ -84,7 +84,7 @@ final class ScheduledCommand implements Callable<Integer> {
 
     private int run(LazySpark cluster, Recipe read) {
         Storage storage = spark.storage();
-        // Before anything is made.
+        // Validate the series settings before anything is created.
         RecipeTexts.settings(read);
         SeriesFolder folder = new SeriesFolder(storage.qualified(series == null ? "runs/" + read.name() : series));
         try (StopNotice notice = new StopNotice("Run the same command again to resume.");

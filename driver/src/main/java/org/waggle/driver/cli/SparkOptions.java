@@ -39,7 +39,7 @@ final class SparkOptions {
         HubEnvironment.useSparkSettings(given);
     }
 
-    /** Spark's settings, and what a process takes without Spark. */
+    /** Returns the Spark settings from {@code --conf} and {@code --gpu}. */
     private Map<String, String> settings() {
         if (gpu.asked().isEmpty()) {
             return settings;
@@ -59,31 +59,31 @@ final class SparkOptions {
         return gpu.ofThisProcess();
     }
 
-    /** Whether the user says where to run. */
+    /** Returns whether the options set a Spark master. */
     boolean isChosen() {
         return !master.isEmpty() || settings.containsKey("spark.master");
     }
 
-    /** Whether all of it is one process on this machine. */
+    /** Returns whether Spark runs in local mode, in a single process. */
     boolean isLocal() {
         String said = master.isEmpty() ? settings.getOrDefault("spark.master", "") : master;
         String chosen = said.isEmpty() ? System.getProperty("spark.master", "local[*]") : said;
         return chosen.startsWith("local") && !chosen.startsWith("local-cluster");
     }
 
-    /** A session elsewhere than the user may have said. */
+    /** Opens a session on {@code otherMaster}, ignoring {@code --master}. */
     JavaSparkContext open(String name, String otherMaster, Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(defaults);
         all.putAll(settings());
         return SparkSessions.open(name, otherMaster, all);
     }
 
-    /** File systems as the session will have them. */
+    /** Returns storage with the Hadoop settings that the session will have. */
     Storage storage() {
         return Storages.open(settings);
     }
 
-    /** What is around a run that is started with these options. */
+    /** Returns the storage and Spark settings against which a recipe is resolved. */
     RunSurroundings surroundings() {
         return new RunSurroundings(storage(), conf());
     }
@@ -94,7 +94,7 @@ final class SparkOptions {
     RunSurroundings surroundings(LazySpark spark) {
         return new RunSurroundings(storage(), conf(), () -> {
             long bytes = Hardware.ofExecutor(spark.context()).gpu();
-            // Without a running session, a later look at a table would start one and stop this context with it.
+            // Otherwise inspecting a table would start its own session, and stop this context with it.
             SparkSession.builder().getOrCreate();
             return bytes;
         });

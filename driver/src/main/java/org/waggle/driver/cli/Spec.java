@@ -8,21 +8,20 @@ import java.util.stream.Stream;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * Part of a recipe, as an argument: YAML, or a file of it. The name of a dataset is YAML too, as in a recipe.
- *
- * @param argument what was typed
+ * A recipe fragment passed as an argument: inline YAML or a YAML file. A dataset path counts as inline YAML, as in a
+ * recipe.
  */
 record Spec(String argument) {
-    /** Makes something of YAML. */
+    /** Parses YAML into a value. */
     @FunctionalInterface
     interface Reader<T> {
         T read(String source, String yaml);
     }
 
     /**
-     * What the YAML says.
+     * Parses the argument, or the file that it names.
      *
-     * @param name of the argument, for messages
+     * @param name the argument's name in messages
      */
     <T> T read(String name, Reader<T> reader) {
         return isFile() ? reader.read(argument, RecipeOptions.text(Path.of(argument))) : reader.read(name, argument);
@@ -38,7 +37,7 @@ record Spec(String argument) {
         }
     }
 
-    /** Whether a file has rows. One that ends in .json or .txt may be a part of a recipe, and is read as such. */
+    /** Returns whether a file name denotes a dataset. A .json or .txt file is read as a recipe fragment. */
     private static boolean isData(String name) {
         return !name.toLowerCase(Locale.ROOT).endsWith(".json")
                 && Stream.of(DataFormat.JSONL, DataFormat.PARQUET, DataFormat.CSV)

@@ -2,31 +2,31 @@ package org.waggle.driver.cli;
 
 import org.apache.hadoop.util.ShutdownHookManager;
 
-/** Says how to go on when the process is stopped by Ctrl-C or SIGTERM. */
+/** Prints how to resume when Ctrl-C or SIGTERM stops the process. */
 final class StopNotice implements AutoCloseable {
-    /** After Spark and Hadoop, in whose order it stands, have closed: what they say comes before. */
+    /** Shutdown hook priority below Spark's and Hadoop's, so that the notice follows their output. */
     private static final int LAST = 0;
 
     private final Runnable hook;
 
     /**
-     * Begins to watch.
+     * Registers the shutdown hook.
      *
-     * @param remedy how to go on
+     * @param remedy instructions for resuming
      */
     StopNotice(String remedy) {
         hook = () -> System.err.printf("%nStopped. %s%n", remedy);
         ShutdownHookManager.get().addShutdownHook(hook, LAST);
     }
 
-    /** Nothing is left to go on with; from a process on its way out nobody can know. */
+    /** Cancels the notice, except during shutdown, when the work may be incomplete. */
     void finished() {
         if (!isStopping()) {
             ShutdownHookManager.get().removeShutdownHook(hook);
         }
     }
 
-    /** Whether this process is on its way out, so that what fails now fails because of that. */
+    /** Returns whether the JVM is shutting down, in which case failures are side effects of that. */
     static boolean isStopping() {
         return ShutdownHookManager.get().isShutdownInProgress();
     }

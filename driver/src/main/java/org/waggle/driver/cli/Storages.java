@@ -5,7 +5,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.RunFolders;
 
-/** File systems for what a command reads before, or without, a Spark session. */
+/** Opens storage for commands before, or without, a Spark session. */
 final class Storages {
     private static final String HADOOP = "spark.hadoop.";
 
@@ -19,10 +19,10 @@ final class Storages {
     }
 
     /**
-     * With Hadoop's settings as a session would have them: those of its own files, then what spark-submit hands on as
-     * properties of the system.
+     * Opens storage with the Hadoop settings that a session would have: Hadoop's XML files, then the system properties
+     * set by spark-submit.
      *
-     * @param settings Spark settings that win over both
+     * @param settings Spark settings that override both
      */
     static Storage open(Map<String, String> settings) {
         // Hadoop parses on first use, and again when a library adds a file. Otherwise each copy would do so.

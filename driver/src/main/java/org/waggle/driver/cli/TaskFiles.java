@@ -21,9 +21,9 @@ import org.waggle.executor.task.RowTask;
  */
 record TaskFiles(LazySpark spark) {
     /**
-     * Returns the recipe with its problems available.
+     * Returns the recipe with its dataset loaded.
      *
-     * @param model whose tokens are counted; null: none are, and no problem is too long
+     * @param model provides the tokenizer for length limits; null disables them
      */
     TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
         Needs needs = Needs.of(recipe.task(), recipe.rewards()).with(environment);

@@ -29,7 +29,7 @@ import org.waggle.executor.score.SamplerRunner;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What {@code evaluate --task} measures, and how. */
+/** The options of {@code evaluate --task}. */
 final class TaskOptions {
     @Option(
             names = "--task",
@@ -164,7 +164,7 @@ final class TaskOptions {
         return timeout;
     }
 
-    /** Task and rewards. */
+    /** Parses the task and its rewards. */
     TaskRecipe recipe() {
         if (task == null) {
             throw RunException.input("Missing value: --task");
@@ -180,14 +180,14 @@ final class TaskOptions {
         return new Spec(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
     }
 
-    /** What --reward says, or with --channel one of its rewards; empty if there is no such option. */
+    /** Parses {@code --reward}, narrowed to {@code --channel} if that is set; empty without {@code --reward}. */
     Optional<RewardRecipe> judge() {
         return Optional.ofNullable(reward)
                 .map(spec -> new Spec(spec).read("--reward", RecipeOptions.parts()::rewards))
                 .map(read -> channel.isEmpty() ? read : only(read.channels()));
     }
 
-    /** The reward that says what is correct, alone. */
+    /** Returns a recipe with only the reward that determines correctness. */
     RewardRecipe only(SortedMap<String, Reward> channels) {
         String name = channel(channels);
         return new RewardRecipe(
@@ -195,14 +195,14 @@ final class TaskOptions {
                 (group, said, context) -> Objects.requireNonNull(said.get(name)).values());
     }
 
-    /** How many problems are measured on: as many as asked for, or all. */
+    /** Returns {@code --problems}, capped at the size of the split. */
     int asked(TaskRecipe recipe) {
         Check.that(problems >= 1, "--problems", problems, "must be >= 1");
         return (int) Math.min(problems, recipe.task().size(TaskEvaluation.split(recipe)));
     }
 
     /**
-     * pass@k and maj@k of the same completions.
+     * Returns an evaluator of pass@k and maj@k on the same completions.
      *
      * @param seed seed of the problems
      */

@@ -8,7 +8,7 @@ import org.jline.utils.Signals;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.driver.stage.StopSignal;
 
-/** Hands SIGTERM on to a run, and ends the process when the run hasn't ended within its period of grace. */
+/** Forwards SIGTERM to a run, and exits if the run has not stopped within the grace period. */
 final class Termination {
     private static final String TERM = "TERM";
 
@@ -22,10 +22,10 @@ final class Termination {
     }
 
     /**
-     * Listens while something is done.
+     * Runs work with a SIGTERM handler installed.
      *
-     * @param signal asks it to end
-     * @param grace how long it may take then
+     * @param signal requests that the work stop
+     * @param grace time allowed for stopping
      */
     static <T> T during(StopSignal signal, Duration grace, Supplier<T> work) {
         Termination termination = new Termination(signal, grace);

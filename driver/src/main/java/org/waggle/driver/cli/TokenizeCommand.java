@@ -15,7 +15,7 @@ import org.waggle.executor.tokenizer.Prompts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code waggle tokenize}: the tokens that a model sees of texts and chats. */
+/** {@code waggle tokenize}: prints the token ids of texts and conversations. */
 @Command(
         name = "tokenize",
         description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code waggle train}: runs a recipe from the beginning, or goes on with a run. */
+/** {@code waggle train}: starts or resumes a run. */
 @Command(
         name = "train",
         description = {
@@ -135,12 +135,12 @@ final class TrainCommand implements Callable<Integer> {
             train(cluster, read, context -> prepared(context, read, folder, given), folder, Lease::acquire);
             return;
         }
-        // The same recipe goes on with its run, wherever that is: what it leaves open was decided then.
+        // An unchanged recipe resumes on any machine with the defaults resolved at its first start.
         Recipe read = wanted.isOf(storage, first -> StateReplicas.equalOtherwise(first, given.text()))
                         || isStoredRecipe(wanted, given, around)
                 ? recipes.stored(storage, wanted.recipe(), StateReplicas.overrides(given))
                 : resuming(storage, wanted, RecipeOptions.tried(text, overrides, around));
-        // Asked before Spark starts too, so that another recipe is refused at once.
+        // Also checked before Spark starts, so that a different recipe fails fast.
         requireSame(storage, wanted, read);
         train(
                 cluster,
@@ -189,7 +189,7 @@ final class TrainCommand implements Callable<Integer> {
         return made;
     }
 
-    /** Results of another recipe must not pass for this one's. */
+    /** Rejects a folder that holds a different recipe's run, whose results would be mistaken for this one's. */
     private void requireSame(Storage storage, RunFolder folder, Recipe read) {
         if (storage.exists(folder.recipe())
                 && !StateReplicas.equalOtherwise(
@@ -229,7 +229,7 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /** How the right to write into a folder is taken. */
+    /** Acquires the write lease of a run folder. */
     @FunctionalInterface
     private interface LeaseTaking {
         Lease take(Storage storage, org.apache.hadoop.fs.Path folder);
@@ -248,7 +248,7 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /** Trains in a folder that is made once Spark runs: what can't start leaves no run behind. */
+    /** Runs training. The folder is created only after Spark starts, so a failed start leaves no run behind. */
     private void train(
             LazySpark cluster,
             Recipe read,

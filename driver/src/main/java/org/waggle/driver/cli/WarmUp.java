@@ -9,9 +9,8 @@ import org.apache.spark.sql.SparkSession;
 import scala.Tuple2;
 
 /**
- * Uses a little of what each run uses of Spark, and ends. The launcher runs it once after a change of the class path,
- * to record the classes that it loads in an archive: the next start maps them instead of parsing them, and is twice as
- * fast.
+ * Briefly exercises the Spark features that every run uses. The launcher runs it once after the class path changes, to
+ * build a class data sharing archive. Later starts map those classes instead of parsing them, and are twice as fast.
  */
 public final class WarmUp {
     private WarmUp() {}

@@ -5,11 +5,11 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * One way of training that is compared.
+ * One training configuration in a comparison.
  *
  * @param name its name in tables
  * @param recipe path of its recipe, relative to the folder of the arms file
- * @param set values of the recipe that are replaced, {@code path=value} as {@code --set} takes them
+ * @param set recipe overrides, each {@code path=value} as for {@code --set}
  */
 @Doc("One training configuration in a comparison.")
 public record Arm(

@@ -10,13 +10,11 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.StepMetrics;
 
 /**
- * What one run of an arm measured.
+ * The results of running one arm with one seed.
  *
- * @param arm name of the arm
- * @param seed seed of the run
- * @param curve the metric at each evaluation from the end of the first phase on, samples rising; at least one point
- * @param minutes wall time of its steps, evaluations and checkpoints included; the start of the run is not
- * @param columns other numbers, in the order of the file; NaN where the run has none
+ * @param curve the metric at each evaluation from the end of the first phase on, by increasing samples; never empty
+ * @param minutes wall time of the steps, including evaluations and checkpoints but not startup
+ * @param columns additional metrics, in the order of the arms file; NaN for any that the run did not log
  */
 public record ArmResult(String arm, long seed, List<Point> curve, double minutes, List<Double> columns) {
     private static final int LAST = 10;
@@ -39,12 +37,11 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
     }
 
     /**
-     * The curve of a run's metrics: it begins with the last evaluation of the first phase (or with the run's first, if
-     * it has one phase).
+     * Returns a run's learning curve. It starts at the last evaluation of the first phase, or at the first evaluation
+     * if the run has only one phase.
      *
-     * @param lines metrics of the run, in order
-     * @param metric name of the metric in them
-     * @param samples completions that a step generated
+     * @param lines the run's metrics, in step order
+     * @param samples returns the number of completions that a step generated
      */
     public static List<Point> curve(List<MetricsLine> lines, String metric, ToLongFunction<MetricsLine> samples) {
         List<Point> points = new ArrayList<>();
@@ -73,7 +70,7 @@ public record ArmResult(String arm, long seed, List<Point> curve, double minutes
                 .orElseThrow();
     }
 
-    /** Mean of a number over the last ten steps that have it; NaN if none has. */
+    /** Returns a metric's mean over the last ten steps that logged it, or NaN if none did. */
     public static double column(List<MetricsLine> lines, String name) {
         double[] values = lines.stream()
                 .flatMapToDouble(line -> line.number(name).stream())

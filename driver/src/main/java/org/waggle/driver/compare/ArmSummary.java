@@ -7,19 +7,18 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One arm over its seeds.
+ * The results of one arm across all seeds.
  *
- * @param arm name of the arm
- * @param results its runs, by seed rising
- * @param difference mean of the paired differences "this arm after − first arm after" over the seeds that both have;
- *     empty for the first arm itself
+ * @param results the arm's runs, sorted by seed
+ * @param difference this arm's final metric minus the first arm's, paired by seed and averaged over the seeds that both
+ *     have; empty for the first arm
  */
 public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> difference) {
     /**
-     * The mean curve at one number of samples.
+     * One point of the mean learning curve.
      *
      * @param samples completions generated for training so far
-     * @param mean the metric over the seeds, linear between evaluations
+     * @param mean the metric averaged over seeds, interpolated linearly between evaluations
      */
     public record CurvePoint(double samples, Mean mean) {}
 
@@ -28,12 +27,12 @@ public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> dif
         results = List.copyOf(results);
     }
 
-    /** Mean of the metric before. */
+    /** Returns the metric's mean at the start of the learning curves. */
     public Mean before() {
         return mean(ArmResult::before);
     }
 
-    /** Mean of the metric after. */
+    /** Returns the metric's mean at the end of the learning curves. */
     public Mean after() {
         return mean(ArmResult::after);
     }
@@ -48,12 +47,14 @@ public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> dif
         return mean(ArmResult::minutes);
     }
 
-    /** Mean of one of the other numbers. */
+    /** Returns the mean of the additional metric at the given index. */
     public Mean column(int place) {
         return mean(run -> run.columns().get(place));
     }
 
-    /** The mean curve, at every number of samples that a run evaluated and all runs reach. */
+    /**
+     * Returns the mean learning curve, with a point wherever any run evaluated within the range that all runs cover.
+     */
     public List<CurvePoint> curve() {
         double first = results.stream()
                 .mapToDouble(run -> run.curve().get(0).samples())

@@ -6,13 +6,13 @@ import org.waggle.common.failure.Check;
 import org.waggle.driver.phase.StepMetrics;
 
 /**
- * What {@code waggle compare} reads: arms, and the seeds with which each of them runs.
+ * The input file of {@code waggle compare}: the arms and the seeds to run them with.
  *
- * @param name names the comparison and its folder
- * @param seeds seeds of the runs; the same for each arm, so that differences can be paired
- * @param metric what is compared: {@code EVALUATOR/METRIC}, such as {@code held-out/pass@1}
- * @param columns names of numbers in {@code metrics.jsonl} that are shown beside it
- * @param arms the arms in the order of the file; differences are to the first
+ * @param name name of the comparison and its folder
+ * @param seeds the same for every arm, so that differences can be paired
+ * @param metric the metric to compare, as {@code EVALUATOR/METRIC}, such as {@code held-out/pass@1}
+ * @param columns additional metrics from {@code metrics.jsonl} to show
+ * @param arms the arms in file order; the first is the baseline
  */
 @Doc("An experiment that compares training configurations (arms) over several seeds.")
 public record ArmsFile(
@@ -29,7 +29,7 @@ public record ArmsFile(
 
         @Doc("Configurations to compare. The first is the baseline.")
         List<Arm> arms) {
-    /** Checks every range. */
+    /** Validates the settings. */
     public ArmsFile {
         Check.that(name.matches("[A-Za-z0-9][A-Za-z0-9._-]*"), "name", name, "must be letters, digits, '.', '_', '-'");
         Check.that(!seeds.isEmpty(), "seeds", seeds, "must have at least one seed");

@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Arms against each other.
+ * The results of comparing several arms.
  *
- * @param name name of the comparison
- * @param metric what is compared, {@code EVALUATOR/METRIC}
- * @param columns names of the other numbers
- * @param arms the arms in the order of the file; the first is the one that others are compared to
+ * @param metric the compared metric, as {@code EVALUATOR/METRIC}
+ * @param columns names of the additional metrics
+ * @param arms the arms in file order; the first is the baseline
  */
 public record Comparison(String name, String metric, List<String> columns, List<ArmSummary> arms) {
     /** Copies the lists. */
@@ -27,7 +26,7 @@ public record Comparison(String name, String metric, List<String> columns, List<
         return of(file, results);
     }
 
-    /** The comparison of what was run, in any order; an arm without a result is left out. */
+    /** Builds a comparison from results in any order, omitting arms that have none. */
     public static Comparison of(ArmsFile file, List<ArmResult> results) {
         List<List<ArmResult>> runs = file.arms().stream()
                 .map(arm -> ofArm(arm, results))

@@ -25,7 +25,7 @@ public final class ComparisonReport {
 
     private final Comparison comparison;
 
-    /** A report of a comparison. */
+    /** Creates a report for the comparison. */
     public ComparisonReport(Comparison comparison) {
         this.comparison = comparison;
     }
@@ -35,7 +35,7 @@ public final class ComparisonReport {
         return "%s: %s. %s\n\n%s".formatted(comparison.name(), comparison.metric(), note(), table().markdown());
     }
 
-    /** Everything, for machines; numbers that aren't there (the error of one seed) are null. */
+    /** Returns all results as JSON. Undefined values, such as the standard error of a single seed, are null. */
     public String json() {
         ObjectNode root = JSON.createObjectNode().put("name", comparison.name()).put("metric", comparison.metric());
         ArrayNode arms = root.putArray("arms");
@@ -43,11 +43,7 @@ public final class ComparisonReport {
         return root.toPrettyString() + "\n";
     }
 
-    /**
-     * The page: table, learning curves, single runs and the arms file.
-     *
-     * @param armsText text of the arms file
-     */
+    /** Returns an HTML page with the summary table, learning curves, individual runs and the arms file's text. */
     public String html(String armsText) {
         String body = "<h1>%s</h1>\n<p>%s. %s</p>\n"
                         .formatted(

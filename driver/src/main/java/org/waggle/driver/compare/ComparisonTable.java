@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import org.waggle.driver.metrics.NumberText;
 
 /**
- * A comparison as rows of text: one for each arm, and one for each run.
+ * A comparison formatted as a table, with one row per arm or one per run.
  *
- * @param head names of the columns; the first holds text, the others numbers
- * @param rows cells, each row as long as the head
+ * @param head column names; the first column holds text, the others numbers
+ * @param rows the rows, each with one cell per column
  */
 record ComparisonTable(List<String> head, List<List<String>> rows) {
     private static final int DECIMALS = 3;

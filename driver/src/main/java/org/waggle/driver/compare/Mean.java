@@ -12,7 +12,7 @@ import org.waggle.driver.metrics.NumberText;
  * @param count number of values
  */
 public record Mean(double value, double standardError, int count) {
-    /** The mean of values; NaN of none. */
+    /** Returns the mean of the values, which is NaN if there are none. */
     public static Mean of(double... values) {
         double mean = DoubleStream.of(values).average().orElse(Double.NaN);
         double squares = DoubleStream.of(values)
@@ -22,14 +22,14 @@ public record Mean(double value, double standardError, int count) {
         return new Mean(mean, count < 2 ? Double.NaN : Math.sqrt(squares / (count - 1) / count), count);
     }
 
-    /** Like {@code 0.968 ± 0.004}; without the error for a single value. */
+    /** Formats the mean like {@code 0.968 ± 0.004}, omitting the standard error for a single value. */
     public String text(int decimals) {
         return Double.isNaN(standardError)
                 ? NumberText.fixed(value, decimals)
                 : NumberText.fixed(value, decimals) + " ± " + NumberText.fixed(standardError, decimals);
     }
 
-    /** As {@link #text}, with the sign of a difference. */
+    /** Formats the mean like {@link #text}, with a plus sign if it is positive. */
     public String signed(int decimals) {
         return (value > 0 ? "+" : "") + text(decimals);
     }

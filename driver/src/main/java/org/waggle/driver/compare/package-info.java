@@ -1,4 +1,4 @@
-/** Arms against each other over seeds: their file, their numbers, and the table, JSON and page that show them. */
+/** Compares arms across seeds: the arms file, statistics, and reports in Markdown, JSON and HTML. */
 @NullMarked
 package org.waggle.driver.compare;
 

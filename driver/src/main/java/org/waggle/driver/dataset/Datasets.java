@@ -25,18 +25,18 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
-/** Makes recipes ready whose problems come from files; others stay as they are. */
+/** Opens the datasets of recipes by snapshotting their rows. Recipes without a dataset are left unchanged. */
 public final class Datasets {
     private Datasets() {}
 
     /**
-     * The recipe with problems that can be asked for.
+     * Returns the recipe with its task reading from a dataset snapshot.
      *
-     * @param model whose tokens are counted
-     * @param folder where the snapshot lies, which is taken as it is: a run that has begun never reads its files again,
-     *     also after an upgrade that would read them otherwise; it is made if no whole one is there
-     * @param told is told what became of the rows
-     * @throws RunException if the data can't be used, or the recipe wants more of it than is there
+     * @param model the model whose tokenizer measures lengths
+     * @param folder the snapshot folder, which is written unless it holds a complete snapshot. A started run therefore
+     *     never rereads its source files, even after an upgrade that would parse them differently.
+     * @param told receives a summary of the kept and dropped rows
+     * @throws RunException if the data is unusable, or the recipe needs more data than there is
      */
     public static Recipe opened(
             JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Consumer<String> told) {
@@ -51,13 +51,13 @@ public final class Datasets {
     }
 
     /**
-     * The task with problems that can be asked for.
+     * Returns the task, changed to read from a dataset snapshot.
      *
-     * @param model whose tokens are counted; null: none are, and no problem is too long
-     * @param needs what is done with the problems
-     * @param folder where the snapshot lies, which is taken as it is; it is made if no whole one is there
-     * @param told is told what became of the rows
-     * @throws RunException if the data can't be used
+     * @param model the model whose tokenizer measures lengths, or null to skip length checks
+     * @param needs the requirements that rows must meet
+     * @param folder the snapshot folder, which is written unless it holds a complete snapshot
+     * @param told receives a summary of the kept and dropped rows
+     * @throws RunException if the data is unusable
      */
     public static Task opened(
             JavaSparkContext spark,
@@ -126,13 +126,13 @@ public final class Datasets {
     }
 
     /**
-     * Makes the snapshot of what has come for a run of a series, which {@link #opened} then finds.
+     * Snapshots the newly arrived data for one run of a series. {@link #opened} then reuses that snapshot.
      *
-     * @param recipe whose task is a dataset
-     * @param model whose tokens are counted
-     * @param folder where the snapshot is made, in place of what lies there
-     * @return number of training problems; may be 0
-     * @throws RunException if the data can't be used
+     * @param recipe a recipe whose task is a dataset
+     * @param model the model whose tokenizer measures lengths
+     * @param folder the snapshot folder, which is overwritten
+     * @return the number of training problems, possibly 0
+     * @throws RunException if the data is unusable
      */
     public static long arrived(JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Arrivals arrivals) {
         if (!(recipe.task() instanceof RowTask dataset)) {
@@ -144,7 +144,7 @@ public final class Datasets {
                 .getOrDefault(Fate.TRAIN, 0L);
     }
 
-    /** Whether a whole snapshot lies in a folder. */
+    /** Returns whether the folder holds a complete snapshot. */
     public static boolean areAt(Storage storage, Path folder) {
         return SnapshotManifest.read(storage, folder).isPresent();
     }

@@ -9,16 +9,15 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
 /**
- * What was found out about a cluster.
+ * The facts that {@code doctor} collected about a cluster.
  *
- * @param conf settings of the session
- * @param isLocal whether all is one process
- * @param driver what the driver says of itself
- * @param executors what every executor says of itself
- * @param span the driver's clock just before and just after the executors were asked
- * @param left files that the driver found in the folder where each should have left one
+ * @param isLocal whether Spark runs in local mode
+ * @param driver the driver's report
+ * @param executors each executor's report
+ * @param span the driver's clock just before and just after querying the executors
+ * @param left the number of test files that the driver sees in the folder to which each JVM should have written one
  * @param leaseWeakness why the lease may not exclude a second driver in that folder
- * @param need memory that the recipe needs, where one was named
+ * @param need the recipe's memory estimate, if a recipe was given
  */
 record Cluster(
         SparkConf conf,
@@ -29,9 +28,9 @@ record Cluster(
         int left,
         Optional<String> leaseWeakness,
         Optional<RunMemory> need) {
-    /** A stretch of time by the driver's clock, milliseconds since 1970. */
+    /** An interval on the driver's clock, in epoch milliseconds. */
     record Span(long from, long to) {
-        /** Milliseconds that another clock is off at least, if it was read meanwhile. */
+        /** Returns the minimum skew, in milliseconds, of another clock that was read during this interval. */
         long off(long other) {
             return Math.max(0, Math.max(from - other, other - to));
         }
@@ -44,7 +43,7 @@ record Cluster(
                 .toList();
     }
 
-    /** A finding for the driver and each executor; a single process is one of both. */
+    /** Returns a finding for the driver and each executor, or just one in local mode. */
     List<Finding> everywhere(BiFunction<String, Machine, Finding> examined) {
         Stream<Finding> here = isLocal ? Stream.of() : Stream.of(examined.apply("driver", driver));
         return Stream.concat(here, each(examined).stream()).toList();

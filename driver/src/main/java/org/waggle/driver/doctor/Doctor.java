@@ -14,17 +14,17 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 
-/** Examines a cluster: asks the driver and every executor, and judges what they say. */
+/** Checks a cluster's setup, using diagnostics from the driver and every executor. */
 public final class Doctor {
     private Doctor() {}
 
     /**
-     * Examines the cluster of a session.
+     * Runs all checks on the cluster.
      *
-     * @param beside where runs lie; a folder is made in it and removed
-     * @param recipe of phases or of a job
-     * @param need memory that it needs
-     * @return findings, in the order of a table
+     * @param beside the parent folder of runs; a test folder is created in it and then deleted
+     * @param recipe a training recipe or a job recipe
+     * @param need the recipe's memory estimate
+     * @return the findings in display order
      */
     public static List<Finding> examine(
             JavaSparkContext spark, Path beside, Optional<Record> recipe, Optional<RunMemory> need) {
@@ -57,7 +57,7 @@ public final class Doctor {
     }
 
     private static Cluster asked(JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
-        // The first question also loads what it needs; the second is short, so it bounds the clocks.
+        // The first query loads libraries. The second is fast, so it bounds the clock skew tightly.
         EveryExecutor.ask(spark, () -> Machine.here(round));
         long from = System.currentTimeMillis();
         List<Answer<Machine>> answers = EveryExecutor.ask(spark, () -> Machine.here(round));

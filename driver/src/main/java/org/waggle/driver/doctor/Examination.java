@@ -10,10 +10,10 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.natives.CudaDriver;
 import org.waggle.executor.natives.CudaErrors;
 
-/** One thing to look at. */
+/** One check of a cluster's setup. */
 @FunctionalInterface
 interface Examination {
-    /** The examinations, in the order of the table. */
+    /** All checks, in display order. */
     List<Examination> ALL = List.of(
             Examination::present,
             Examination::java,
@@ -27,17 +27,17 @@ interface Examination {
             new ShuffleExamination(),
             new MemoryExamination());
 
-    /** Clocks stamp leases and logs; a lease is given up after a minute. */
+    /** The clock skew that causes a warning. Leases and logs carry timestamps, and a lease expires after a minute. */
     long CLOCK_WARNING_MILLIS = 2_000;
 
-    /** Half of what a lease is given up after. */
+    /** The clock skew that fails the check: half the lease timeout. */
     long CLOCK_FAILURE_MILLIS = 30_000;
 
-    /** What a machine with a GPU lacks. */
+    /** The remedy for a machine whose GPU libtorch cannot use. */
     String LIBTORCH = CudaErrors.INSTALL
             + "; export PYTORCH_LIBRARY_PATH=$(python3 -c 'import torch; print(torch.__path__[0])')/lib; see docs/gpu.md";
 
-    /** What it finds. */
+    /** Runs the check and returns its findings. */
     List<Finding> findings(Cluster cluster);
 
     private static List<Finding> present(Cluster cluster) {

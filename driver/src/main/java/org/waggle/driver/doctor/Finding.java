@@ -3,37 +3,33 @@ package org.waggle.driver.doctor;
 import java.io.Serializable;
 
 /**
- * One thing that was looked at.
+ * The result of one check.
  *
- * @param verdict whether a run can do with it
- * @param subject what was looked at: {@code java}, {@code libtorch}
- * @param place where: {@code driver}, {@code executor 3 (host)}, {@code cluster}
- * @param found what is there
- * @param remedy what to do; empty where all is well, or {@code found} says it
+ * @param subject the thing checked, such as {@code java} or {@code libtorch}
+ * @param place where it was checked: {@code driver}, {@code executor 3 (host)} or {@code cluster}
+ * @param found the observed state
+ * @param remedy how to fix it; empty if the check passed or {@code found} includes the fix
  */
 public record Finding(Verdict verdict, String subject, String place, String found, String remedy)
         implements Serializable {
-    /** Whether a run can do with what was found. */
+    /** The severity of a finding. */
     public enum Verdict {
-        /** It can. */
+        /** The check passed. */
         OK,
-        /** It can, but worse than it might. */
+        /** A run would work, but not optimally. */
         WARNING,
-        /** It can't. */
+        /** A run would fail. */
         FAILED
     }
 
-    /** All is well. */
     static Finding ok(String subject, String place, String found) {
         return new Finding(Verdict.OK, subject, place, found, "");
     }
 
-    /** A run would work, but worse than it might. */
     static Finding warning(String subject, String place, String found, String remedy) {
         return new Finding(Verdict.WARNING, subject, place, found, remedy);
     }
 
-    /** A run would fail. */
     static Finding failed(String subject, String place, String found, String remedy) {
         return new Finding(Verdict.FAILED, subject, place, found, remedy);
     }

@@ -22,20 +22,20 @@ import org.waggle.executor.engine.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
 /**
- * What one JVM of a run says of itself; the driver and every executor are asked.
+ * Diagnostics from one JVM, either the driver or an executor.
  *
- * @param java version of Java
- * @param versions versions of Spark, Scala and Java
- * @param arrow version of Arrow
- * @param torch the libtorch that it loaded; empty if it couldn't
- * @param torchFailure why it couldn't; empty if it could
- * @param torchGpus GPUs that libtorch can compute on
- * @param driverGpus what NVIDIA's driver tells of the machine's GPUs
- * @param sparkGpus addresses of the GPUs that Spark gave the task that asked
- * @param clockMillis its clock, milliseconds since 1970
- * @param folderFailure what went wrong in the run's folder; empty if nothing
- * @param heapBytes largest heap of the JVM
- * @param memoryBytes memory of the machine or container
+ * @param java the Java version
+ * @param versions the Spark, Scala and Java versions
+ * @param arrow the Arrow version
+ * @param torch a description of the loaded libtorch; empty if loading failed
+ * @param torchFailure why loading failed; empty on success
+ * @param torchGpus the number of GPUs that libtorch can use
+ * @param driverGpus the GPUs that the NVIDIA driver reports
+ * @param sparkGpus the addresses of the GPUs that Spark assigned to the probing task
+ * @param clockMillis the JVM's clock, in epoch milliseconds
+ * @param folderFailure the error from the shared storage test; empty on success
+ * @param heapBytes the maximum heap size
+ * @param memoryBytes the memory of the machine or container
  */
 record Machine(
         String java,
@@ -53,7 +53,7 @@ record Machine(
         implements Serializable {
     private static final Pattern VERSION = Pattern.compile("-([0-9][0-9.]*)\\.jar");
 
-    /** Looks at this JVM, and tries a folder from it. */
+    /** Collects this JVM's diagnostics and runs the shared storage test. */
     static Machine here(Round round) {
         String torch = "";
         String failure = "";
@@ -90,7 +90,7 @@ record Machine(
         return IntStream.range(0, torchGpus).mapToObj(String::valueOf).toList().containsAll(sparkGpus);
     }
 
-    /** Arrow tells its version only in the name of its jar. */
+    /** Parses the version from the name of a class's jar, the only place where Arrow exposes it. */
     private static String jarVersion(Class<?> type) {
         URL jar = type.getProtectionDomain().getCodeSource().getLocation();
         Matcher matcher = VERSION.matcher(jar.toString());
@@ -98,14 +98,13 @@ record Machine(
     }
 
     /**
-     * A folder where everyone reads what the driver wrote, and leaves a file of its own.
+     * A shared storage test, in which every JVM reads the driver's file and writes one of its own.
      *
-     * @param configuration Hadoop's settings
-     * @param folder a new folder beside the run's
-     * @param token what lies in the driver's file
+     * @param folder a temporary folder next to the run folder
+     * @param token the contents of the driver's file
      */
     record Round(SerializableStorage configuration, String folder, String token) implements Serializable {
-        /** Leaves the driver's file in a folder of its own; returns what to do from elsewhere. */
+        /** Starts the test by writing the driver's file into a new folder. */
         static Round begun(Storage storage, Path beside) {
             String token = UUID.randomUUID().toString();
             Path folder = new Path(beside, ".waggle-doctor-" + token);
@@ -114,7 +113,7 @@ record Machine(
             return new Round(new SerializableStorage(storage.configuration()), folder.toString(), token);
         }
 
-        /** What went wrong; empty if nothing. */
+        /** Runs the test from this JVM and returns the error, or an empty string on success. */
         String trip() {
             try {
                 Storage storage = configuration.open();
@@ -132,7 +131,7 @@ record Machine(
             }
         }
 
-        /** Files that the driver and executors have left, as this JVM sees it. */
+        /** Returns how many of the files written by {@code trip} this JVM can see. */
         int left(Storage storage) {
             return storage.list(new Path(folder)).size() - 1;
         }

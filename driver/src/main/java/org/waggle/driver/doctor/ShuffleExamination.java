@@ -3,7 +3,7 @@ package org.waggle.driver.doctor;
 import java.util.List;
 import org.apache.spark.SparkConf;
 
-/** Whether shuffled data outlive executors that come and go. */
+/** Checks that shuffle data survives when dynamic allocation removes executors. */
 final class ShuffleExamination implements Examination {
     private static final String SUBJECT = "shuffle";
     private static final String PLACE = "cluster";

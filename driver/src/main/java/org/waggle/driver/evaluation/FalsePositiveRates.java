@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.driver.stage.Measurement;
 
 /**
- * Shares of problems, in [0, 1], where texts pass a judge.
+ * The fraction of problems, in [0, 1], on which a reward accepts content-free phrases.
  *
- * @param phrases of each phrase that says nothing, in the order of their paper
- * @param mean mean over the phrases
- * @param right of the right answers; null where the task shows none
+ * @param phrases the rate for each master key phrase, in the paper's order
+ * @param mean the mean over the phrases
+ * @param right the acceptance rate of correct answers; null if the task has no demonstrations
  */
 public record FalsePositiveRates(
         Map<String, Measurement> phrases,
@@ -26,7 +26,7 @@ public record FalsePositiveRates(
                 .orElseThrow();
     }
 
-    /** A line for each phrase in quotes, then their mean, the worst, and right answers. */
+    /** Returns a table with a line per quoted phrase, then the mean, the worst phrase and the correct answers. */
     public String table() {
         Map<String, Measurement> lines = new LinkedHashMap<>();
         phrases.forEach((phrase, share) -> lines.put(TextNode.valueOf(phrase).toString(), share));
@@ -38,7 +38,7 @@ public record FalsePositiveRates(
         return Measurements.table(lines);
     }
 
-    /** {@code {"phrases": {" ": 0.0, …}, "mean": 0.0, "worst": 0.0, "right_answers": 1.0}}. */
+    /** Returns JSON such as {@code {"phrases": {" ": 0.0, …}, "mean": 0.0, "worst": 0.0, "right_answers": 1.0}}. */
     public String json() {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         ObjectNode shares = root.putObject("phrases");

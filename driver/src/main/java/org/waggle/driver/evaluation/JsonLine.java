@@ -28,14 +28,13 @@ import org.waggle.common.storage.LocalFiles;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * One object of a stream of JSON lines.
+ * One object of a JSON Lines stream.
  *
- * @param place its line as messages name it, with the file if it is of one
- * @param number of its line, from 1
- * @param fields what it holds
+ * @param place its location for error messages: the line, and the file if there is one
+ * @param number the one-based line number
  */
 public record JsonLine(String place, int number, ObjectNode fields) {
-    /** Name of a text that stands alone. */
+    /** The name of the field that holds a standalone text. */
     public static final String TEXT = "text";
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -43,7 +42,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** Hands over the lines one by one, as they arrive; empty ones are passed over. */
+    /** Passes each non-blank line to the consumer as it arrives. */
     public static void each(InputStream in, Consumer<JsonLine> consumer) {
         try {
             each(in, "line ", consumer);
@@ -52,7 +51,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         }
     }
 
-    /** The same of a file, whose name messages have. */
+    /** Passes each non-blank line of a file to the consumer. Error messages include the file name. */
     public static void each(Path file, Consumer<JsonLine> consumer) {
         try (InputStream in = Files.newInputStream(file)) {
             each(in, file + " line ", consumer);
@@ -64,7 +63,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
     private static void each(InputStream in, String before, Consumer<JsonLine> consumer) throws IOException {
         BufferedInputStream bytes = new BufferedInputStream(in);
         boolean isUtf16 = isUtf16(bytes);
-        // Else byte by byte, so that a line with bytes that aren't text has a number.
+        // Read UTF-8 as raw bytes and decode each line later, so that errors have a line number.
         Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
         BufferedReader lines = new BufferedReader(new InputStreamReader(bytes, charset.newDecoder()));
         int number = 0;
@@ -78,7 +77,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         }
     }
 
-    /** By its byte-order mark, as PowerShell writes what is sent to a file. */
+    /** Detects UTF-16, which PowerShell uses for redirected output, by its byte-order mark. */
     private static boolean isUtf16(BufferedInputStream in) throws IOException {
         in.mark(2);
         int mark = in.read() << Byte.SIZE | in.read();
@@ -109,7 +108,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         throw RunException.input("Cannot read %s: it is not a JSON object (must be {…})", place);
     }
 
-    /** What the parser says; of NaN its advice is for programmers. */
+    /** Returns the parser's message, replacing the one for NaN and Infinity, whose advice is meant for programmers. */
     private static String reason(JsonProcessingException failure) {
         String said = failure.getOriginalMessage();
         return said.startsWith("Non-standard token")
@@ -117,7 +116,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
                 : said;
     }
 
-    /** Half a surrogate pair can be written in JSON, but is no character. */
+    /** Rejects unpaired surrogates, which JSON can express but which are not valid text. */
     private static ObjectNode requireText(String place, ObjectNode fields) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(fields.toString())) {
             throw RunException.input("Cannot read %s: it has an unpaired surrogate (\\ud800 to \\udfff)", place);
@@ -126,8 +125,8 @@ public record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /**
-     * The tokens of its text, with the special ones that the tokenizer puts around what stands alone unless
-     * {@code add_special_tokens} is false.
+     * Tokenizes the {@code text} field, adding the tokenizer's special tokens unless {@code add_special_tokens} is
+     * false.
      */
     public int[] tokens(Tokenizer tokenizer) {
         String text = text(TEXT);
@@ -136,24 +135,24 @@ public record JsonLine(String place, int number, ObjectNode fields) {
     }
 
     /**
-     * Refuses a value.
+     * Returns the error for an invalid field.
      *
-     * @param rule what it must be
+     * @param rule the constraint that the value violates
      */
     public RunException invalid(String name, JsonNode value, String rule) {
         return RunException.input("Invalid %s: %s (%s), %s", name, value, rule, place);
     }
 
     /**
-     * Asks for a value.
+     * Returns the error for a missing field.
      *
-     * @param meaning what it says
+     * @param meaning a description of the field
      */
     public RunException missing(String name, String meaning) {
         return RunException.input("Missing value: %s (%s), %s", name, meaning, place);
     }
 
-    /** The result of work on the line; what fails there is told with the line's number. */
+    /** Returns the result of {@code work}, appending this line's location to any {@code RunException}. */
     public <T> T worked(Supplier<T> work) {
         try {
             return work.get();
@@ -162,7 +161,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         }
     }
 
-    /** A text that must be there. */
+    /** Returns a required string field. */
     public String text(String name) {
         if (!fields.hasNonNull(name)) {
             throw RunException.input("Missing value: %s, %s", name, place);
@@ -170,7 +169,9 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         return text(name, "");
     }
 
-    /** A text as it is, anything else as JSON, nothing as the empty text: how columns of data reach rewards. */
+    /**
+     * Returns a field as rewards receive dataset columns: strings unchanged, null or missing as empty, others as JSON.
+     */
     public String shown(String name) {
         JsonNode value = fields.get(name);
         if (value == null || value.isNull()) {
@@ -190,7 +191,7 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         return nulls;
     }
 
-    /** A text, or what stands for one that isn't there. */
+    /** Returns a string field, or the default if it is missing or null. */
     public String text(String name, String otherwise) {
         JsonNode value = fields.get(name);
         if (value == null || value.isNull()) {

@@ -15,14 +15,14 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.Measurement;
 
 /**
- * How often a judge lets texts pass that say nothing: the ten master keys of "One Token to Fool LLM-as-a-TextScorer"
- * (arXiv:2507.08794). They are judged as completions of one group with the problem's own demonstration, since a judge
- * that lets nothing pass isn't fooled either.
+ * Measures how often a reward accepts content-free text: the ten master keys of "One Token to Fool LLM-as-a-Judge"
+ * (arXiv:2507.08794). They are scored in one group with the problem's demonstration as a control, since a reward that
+ * rejects everything also has no false positives.
  *
- * @param task whose demonstrations are the right answers
- * @param judge who is tried
- * @param threshold score from which a text passes
- * @param seed of the demonstrations
+ * @param task the task whose demonstrations serve as correct answers
+ * @param judge the reward under test
+ * @param threshold the minimum score that counts as accepted
+ * @param seed the seed for demonstrations
  */
 public record MasterKeys(Task task, TextScorer judge, double threshold, Seed seed) {
     private static final List<String> PHRASES = List.of(
@@ -42,9 +42,9 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
     private static final int TOLD_EVERY = 32;
 
     /**
-     * Tries the judge on problems.
+     * Measures the false positive rates on the given problems.
      *
-     * @param progress told how many problems are done
+     * @param progress receives the number of finished problems
      */
     public FalsePositiveRates measured(List<Problem> problems, IntConsumer progress, Consumer<String> log) {
         List<SortedMap<String, Double>> each = new ArrayList<>();
@@ -62,7 +62,9 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
         return new FalsePositiveRates(phrases, Objects.requireNonNull(measured.get(MEAN)), measured.get(RIGHT));
     }
 
-    /** 1 for what passes, else 0; without a right answer where the task shows none. */
+    /**
+     * Maps each phrase, and the correct answer if there is one, to 1 if accepted and 0 if not. Adds the phrases' mean.
+     */
     private SortedMap<String, Double> passed(int ordinal, Problem problem, Unscored unscored) {
         List<String> texts = new ArrayList<>(PHRASES);
         String right = task.hasDemonstrations()

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.waggle.driver.stage.Measurement;
 
-/** Measurements as a person or a program reads them. */
+/** Formats measurements as a text table or JSON. */
 public final class Measurements {
     private static final int WIDTH = 32;
     private static final Set<Character.UnicodeScript> WIDE =
@@ -16,7 +16,7 @@ public final class Measurements {
 
     private Measurements() {}
 
-    /** One line each, in their order: {@code pass@1 0.4350 ± 0.0123}. */
+    /** Returns one line per metric, in map order, such as {@code pass@1 0.4350 ± 0.0123}. */
     public static String table(Map<String, Measurement> measured) {
         int longest =
                 measured.keySet().stream().mapToInt(Measurements::columns).max().orElse(0);
@@ -32,21 +32,21 @@ public final class Measurements {
         return lines.toString();
     }
 
-    /** Columns of a terminal that a text takes: Chinese and Japanese characters are as wide as two others. */
+    /** Returns a text's width in terminal columns. Chinese and Japanese characters take two. */
     private static int columns(String text) {
         return text.codePoints()
                 .map(character -> WIDE.contains(Character.UnicodeScript.of(character)) ? 2 : 1)
                 .sum();
     }
 
-    /** {@code {"accuracy": 0.20496894409937888, …}}: means alone, as they are. */
+    /** Returns only the unrounded means, as JSON such as {@code {"accuracy": 0.20496894409937888, …}}. */
     public static String means(SortedMap<String, Measurement> measured) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         measured.forEach((name, value) -> root.put(name, value.mean()));
         return root.toPrettyString() + System.lineSeparator();
     }
 
-    /** {@code {"pass@1": {"mean": 0.435, "standard_error": 0.0123}, …}}. */
+    /** Returns JSON such as {@code {"pass@1": {"mean": 0.435, "standard_error": 0.0123}, …}}. */
     public static String json(SortedMap<String, Measurement> measured) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         measured.forEach((name, value) ->

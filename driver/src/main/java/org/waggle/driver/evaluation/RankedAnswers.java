@@ -19,12 +19,12 @@ import org.waggle.driver.stage.Measurement;
 import org.waggle.executor.task.RowTask;
 
 /**
- * A file of answers that are known to be right or wrong, a problem a line.
+ * Evaluates a reward on a file of answers labelled as correct or incorrect, with one problem per line.
  *
- * @param file JSON Lines: {@code {"scores": […], "right": [0]}}, or with a judge {@code {"prompt", "completions": […],
- *     "right": [0]}} and whatever else its rewards read
- * @param judge scores the answers; empty where the file says the scores
- * @param threshold score from which an answer is taken for right; empty where answers are only ranked
+ * @param file JSON Lines: {@code {"scores": […], "right": [0]}} or, with a scorer, {@code {"prompt", "completions":
+ *     […], "right": [0]}} plus any fields that its rewards read
+ * @param judge scores the answers; empty if the file contains the scores
+ * @param threshold the minimum score that classifies an answer as correct; empty to measure ranking only
  * @param comparesFilters whether to measure {@link FilterReliability} too
  */
 public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDouble threshold, boolean comparesFilters) {
@@ -33,11 +33,11 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
     private static final String RIGHT = "right";
 
     /**
-     * Metrics of {@link Ranking} over all problems. With a threshold also {@code agreement}, the share of a problem's
-     * answers that are taken for what they are, and {@code always_wrong}, the same of a judge that accepts nothing;
-     * then, and when comparing filters, a problem may have right answers alone, or none.
+     * Returns the {@link Ranking} metrics over all problems. A threshold adds {@code agreement}, the fraction of a
+     * problem's answers classified correctly, and {@code always_wrong}, the agreement of a baseline that rejects
+     * everything. With a threshold or when comparing filters, a problem's answers may be all correct or all incorrect.
      *
-     * @throws RunException for a line that can't be measured, with its number
+     * @throws RunException if a line is invalid; the message has its number
      */
     public SortedMap<String, Measurement> measured(Consumer<String> log) {
         List<SortedMap<String, Double>> problems = new ArrayList<>();
@@ -119,12 +119,12 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
         return scores;
     }
 
-    /** Which answers are right, [answers]; where they are only ranked at least one, and not all. */
+    /** Returns whether each answer is correct, [answers]. If only ranking is measured, both kinds must occur. */
     private boolean[] right(JsonLine line, int answers) {
         JsonNode places = list(line, RIGHT);
         boolean[] right = new boolean[answers];
         for (JsonNode place : places) {
-            // Tables write whole numbers as 0.0 where a value is missing elsewhere.
+            // Accept 0.0: data frames write integers as floats in columns with missing values.
             if (!place.canConvertToExactIntegral() || place.doubleValue() < 0 || place.doubleValue() >= answers) {
                 throw line.invalid(RIGHT, place, "must be an index in [0, %d)".formatted(answers));
             }

@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a judge ranks the answers of one problem, as RewardMATH measures it (arXiv:2410.01729). With the scores r of
- * right and w of wrong answers:
+ * Measures how well a reward ranks one problem's answers, as in RewardMATH (arXiv:2410.01729). With scores r of correct
+ * answers and w of wrong ones:
  *
  * <pre>
  * accuracy           = 1 if min r &gt; max w, else 0
@@ -14,13 +14,13 @@ import java.util.TreeMap;
  * mrr                = 1 / (1 + number of w ≥ max r)
  * </pre>
  *
- * A judge that says the same of all answers has found no right one: on equal scores the wrong answer ranks first.
+ * On a tie the wrong answer ranks first, so that a constant reward gets no credit for finding the correct one.
  *
  * @param right scores of the right answers, [right answers], at least one, finite
  * @param wrong scores of the wrong answers, [wrong answers], at least one, finite
  */
 record Ranking(double[] right, double[] wrong) {
-    /** Metric → value, in [0, 1]; their means over problems are the judge's. */
+    /** Returns this problem's metrics by name, each in [0, 1], to be averaged over problems. */
     SortedMap<String, Double> metrics() {
         double worstRight = Arrays.stream(right).min().orElseThrow();
         double bestRight = Arrays.stream(right).max().orElseThrow();

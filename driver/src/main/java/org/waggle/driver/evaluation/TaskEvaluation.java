@@ -31,12 +31,12 @@ import org.waggle.executor.score.EvaluationWorker;
 import org.waggle.executor.score.SamplerRunner;
 
 /**
- * Measures a model on a task in this process, some problems at a time.
+ * Evaluates a model on a task in this process, in batches of problems.
  *
- * @param recipe problems, and who judges
- * @param evaluator what is measured
- * @param seed of problems and draws
- * @param judgeSeconds seconds that a reward may take for a problem's completions
+ * @param recipe the task and its rewards
+ * @param evaluator computes the metrics
+ * @param seed the seed for problems and sampling
+ * @param judgeSeconds a reward's timeout for one problem's completions
  * @param episodes empty for single turns
  * @param search empty for plain sampling
  */
@@ -52,9 +52,9 @@ public record TaskEvaluation(
     private static final int AT_ONCE = 32;
 
     /**
-     * Metric → measurement.
+     * Evaluates the policy and returns the measurements by metric name.
      *
-     * @param progress told how many problems are done
+     * @param progress receives the number of finished problems
      */
     public SortedMap<String, Measurement> of(OpenPolicy policy, IntConsumer progress) {
         RolloutWorker roller = roller(policy.spec());
@@ -67,12 +67,12 @@ public record TaskEvaluation(
         return Measurement.over(measured);
     }
 
-    /** The held-out problems; those of a dataset that holds none out are all meant. */
+    /** Returns the split to evaluate: the held-out one, or the training split if nothing is held out. */
     public static Split split(TaskRecipe recipe) {
         return recipe.task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
     }
 
-    /** The problems that are measured on. */
+    /** Returns the first {@code count} problems of the evaluated split. */
     public static List<Problem> problems(TaskRecipe recipe, int count, Seed seed) {
         Split split = split(recipe);
         return Guarded.of(recipe.task(), TIMEOUT_SECONDS)

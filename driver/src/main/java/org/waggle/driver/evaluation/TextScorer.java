@@ -32,19 +32,19 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
- * Rewards that judge given texts as training would judge completions.
+ * Scores given texts the same way that training scores completions.
  *
- * @param rewards asks the channels and composes what they say
- * @param tokens the tokens of a text, for rewards that count them; none where no model is named
+ * @param rewards runs the reward channels and combines their scores
+ * @param tokens tokenizes a text for rewards that count tokens; returns no tokens if no model was given
  */
 public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
-    /** Field of a line: the question. */
+    /** The name of an input line's prompt field. */
     static final String PROMPT = "prompt";
 
     private static final String ANSWER = "answer";
     private static final SamplingSettings UNKNOWN = new SamplingSettings(1, 0, 1, 0, 1);
 
-    /** A judge that stops when a reward fails, or goes on without a score. */
+    /** Creates a scorer. {@code whenFailed} sets whether a failing reward throws or leaves the text unscored. */
     public static TextScorer of(
             RewardRecipe recipe,
             int timeoutSeconds,
@@ -54,15 +54,15 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         return new TextScorer(ScoreWorker.of(recipe, timeoutSeconds, whenFailed, seed), tokens);
     }
 
-    /** The same judge for problems that may lack some columns. */
+    /** Returns a copy that allows problems to lack the given columns. */
     public TextScorer with(Set<String> optionalColumns) {
         return new TextScorer(new ScoreWorker(rewards.channels().with(optionalColumns), rewards.composer()), tokens);
     }
 
     /**
-     * Judges texts for the problem of a line.
+     * Scores texts as completions of the problem in an input line.
      *
-     * @param others fields of the line that say nothing of the problem; what is left goes to the rewards by name
+     * @param others fields that are not part of the problem; the remaining fields are passed to the rewards by name
      */
     public ScoredGroup judged(JsonLine line, Set<String> others, List<String> texts) {
         Set<String> known = new HashSet<>(others);
@@ -91,9 +91,9 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
     }
 
     /**
-     * Judges texts as the completions of one group.
+     * Scores texts as the completions of one group.
      *
-     * @param ordinal place of the problem among those that are judged: its seeds come from there
+     * @param ordinal the problem's index among those scored, from which its seeds are derived
      */
     public ScoredGroup judged(int ordinal, Problem problem, List<String> texts) {
         return judged(ordinal, problem, texts, Map.of());

@@ -5,16 +5,16 @@ import org.waggle.common.data.Completion;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.RunException;
 
-/** Counts answers that a judge gives no score, such as where its verdict can't be read: they rank below all others. */
+/** Counts answers that got no score, for example because a judge's verdict was unparsable. They rank last. */
 final class Unscored {
     private int answers;
     private int missing;
     private String first = "";
 
     /**
-     * The scores of a group, [answers]; -∞ for none.
+     * Returns a group's scores, [answers], with -∞ for unscored answers.
      *
-     * @param place where the group comes from, as messages end with it
+     * @param place the group's location, appended to error messages
      */
     double[] scores(ScoredGroup judged, String place) {
         answers += judged.rewards().length;
@@ -31,9 +31,9 @@ final class Unscored {
     }
 
     /**
-     * What a person should know of them; empty if there were none.
+     * Returns a warning about unscored answers, or an empty string if there were none.
      *
-     * @throws RunException if no answer has a score: then nothing was measured
+     * @throws RunException if no answer has a score, so that nothing was measured
      */
     String told() {
         if (missing == 0) {

@@ -3,7 +3,7 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
-/** No completion reaches its end. */
+/** Warns when every completion is truncated. */
 record AllCutOff() implements Hint {
     /** Completions of a fixed length are truncated on purpose. */
     @Override

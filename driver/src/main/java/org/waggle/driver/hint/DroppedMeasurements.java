@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A reward fails on completions of an evaluation, which are left out. */
+/** Warns when an evaluation excludes completions because a reward failed on them. */
 record DroppedMeasurements() implements Hint {
     private static final Pattern NAME = Pattern.compile("eval/(.+)/dropped");
 

@@ -2,7 +2,7 @@ package org.waggle.driver.hint;
 
 import java.util.Optional;
 
-/** A reward fails on completions, which are left out. */
+/** Warns when training skips completions because a reward failed or none applied. */
 record DroppedSamples() implements Hint {
     @Override
     public Optional<String> seenIn(Recent recent) {

@@ -3,12 +3,12 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 
 /**
- * The policy of an RL phase has stopped to explore: its entropy is below {@code floor}, or has lost more than
- * {@code fall} of what it was at the phase's first step. A policy that solves its task is sure of itself too, so
- * nothing is said while the newest accuracy, or the mean reward, is at least {@code solved}.
+ * Warns when an RL policy stops exploring: its entropy is below {@code floor}, or has dropped by more than {@code fall}
+ * since the phase's first step. A policy that solves its task also has low entropy, so there is no warning while the
+ * latest accuracy or the mean reward is at least {@code solved}.
  *
  * @param floor entropy in nats per token
- * @param fall share of the first entropy, in (0, 1)
+ * @param fall a fraction of the initial entropy, in (0, 1)
  * @param solved accuracy or reward that counts as solved
  */
 record EntropyCollapse(double floor, double fall, double solved) implements Hint {

@@ -3,7 +3,7 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
-/** No group has two different rewards, so no completion is better than its siblings. */
+/** Warns when rewards are equal within every group, so that no completion has an advantage. */
 record EqualRewards() implements Hint {
     @Override
     public Optional<String> seenIn(Recent recent) {
@@ -13,7 +13,7 @@ record EqualRewards() implements Hint {
                 : Optional.empty();
     }
 
-    /** A single completion has no siblings, and a critic is a baseline without them. */
+    /** Excludes groups of size 1, and phases with a critic, whose baseline does not come from the group. */
     @Override
     public boolean appliesTo(PhaseRecipe phase) {
         return phase.trains()

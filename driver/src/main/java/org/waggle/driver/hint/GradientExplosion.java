@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The gradient's norm is not a number, or more than {@code factor} times the median of the phase's latest steps before.
+ * Warns when the gradient norm is not finite, or exceeds {@code factor} times its median over the phase's recent steps.
  *
  * @param factor &gt; 1
- * @param least steps that must lie before, so that the median means something
+ * @param least the number of earlier steps required for a meaningful median
  */
 record GradientExplosion(double factor, int least) implements Hint {
     private static final String NAME = "grad_norm";

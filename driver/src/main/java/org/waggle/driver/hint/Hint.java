@@ -3,9 +3,9 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 import org.waggle.common.recipe.PhaseRecipe;
 
-/** Recognises one way in which training goes wrong. A new one is a record of its own, listed in {@link Hints}. */
+/** Detects one training failure mode. To add one, write a record and list it in {@link Hints}. */
 interface Hint {
-    /** What is seen and what to do, in one line, if it is the case at the latest step; empty if all is well. */
+    /** Returns the symptom and its remedy in one line if it is present at the latest step, and otherwise empty. */
     Optional<String> seenIn(Recent recent);
 
     /** False for a phase in which the symptom is normal. */

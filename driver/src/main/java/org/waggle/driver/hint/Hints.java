@@ -12,8 +12,8 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
- * Watches the lines of a run and tells what goes wrong when it begins, not at every step. What has ended must be absent
- * for {@value #QUIET} steps before it is told again, in each phase of each node.
+ * Watches a run's metrics and reports each symptom when it first appears, not at every step. A symptom must be absent
+ * for {@value #QUIET} steps before it is reported again. Each phase of each node is tracked separately.
  */
 public final class Hints {
     private static final int QUIET = 20;
@@ -47,9 +47,10 @@ public final class Hints {
     private record Symptom(String node, String phase, Hint hint) {}
 
     /**
-     * Hints that begin at this step, one line each; usually none. After a resume feed the earlier lines first.
+     * Returns the hints that are new at this step, one line each; usually none. After resuming, replay the earlier
+     * lines first.
      *
-     * @param line the next line of the run, steps rising
+     * @param line the run's next metrics line, in step order
      */
     public List<String> next(MetricsLine line) {
         Recent recent = remember(line);

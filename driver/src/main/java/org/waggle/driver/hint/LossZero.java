@@ -3,8 +3,8 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 
 /**
- * Loss and gradient are exactly 0, so no weight moves. A loss of 0 alone says nothing: with advantages that sum to 0
- * and ratios of 1 it is 0 while the gradient is not. Equal rewards are left to {@link EqualRewards}.
+ * Warns when both loss and gradient are exactly 0, so the model is not learning. A zero loss alone is normal: with
+ * advantages that sum to 0 and ratios of 1, the gradient is still nonzero. {@link EqualRewards} covers equal rewards.
  */
 record LossZero() implements Hint {
     @Override

@@ -12,7 +12,7 @@ import java.util.function.DoublePredicate;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** The first line and the latest ones of one phase of one node. */
+/** The first and the most recent metrics lines of one phase of one node. */
 final class Recent {
     private static final int LENGTH = 32;
 
@@ -57,22 +57,22 @@ final class Recent {
         return first.phase();
     }
 
-    /** The number at the phase's first step. */
+    /** Returns a metric's value at the phase's first step. */
     OptionalDouble first(String name) {
         return first.number(name);
     }
 
-    /** The number at the latest step. */
+    /** Returns a metric's value at the latest step. */
     OptionalDouble now(String name) {
         return latest.getLast().number(name);
     }
 
-    /** All numbers of the latest step. */
+    /** Returns all metrics of the latest step. */
     Map<String, Double> now() {
         return latest.getLast().numbers();
     }
 
-    /** Returns the numbers of the latest steps, from the newest back. */
+    /** Returns the metrics of the recent steps, newest first. */
     List<Map<String, Double>> newestFirst() {
         List<Map<String, Double>> steps = new ArrayList<>();
         latest.descendingIterator().forEachRemaining(line -> steps.add(line.numbers()));
@@ -88,13 +88,16 @@ final class Recent {
                 .orElse(0.0);
     }
 
-    /** Whether the number is there and holds at the latest step. */
+    /** Returns whether the latest step logged the metric and its value passes the test. */
     boolean nowIs(String name, DoublePredicate test) {
         OptionalDouble now = now(name);
         return now.isPresent() && test.test(now.getAsDouble());
     }
 
-    /** Whether the number was there and held at each of the latest {@code steps} steps. */
+    /**
+     * Returns whether the metric has at least {@code steps} recent values, and the last {@code steps} all pass the
+     * test.
+     */
     boolean heldFor(int steps, String name, DoublePredicate test) {
         List<Double> values = values(name);
         return latest.size() >= steps
@@ -104,7 +107,7 @@ final class Recent {
                         .allMatch(test);
     }
 
-    /** The number at the latest steps, oldest first, steps without it left out. */
+    /** Returns a metric's recent values, oldest first, skipping steps that did not log it. */
     List<Double> values(String name) {
         List<Double> values = new ArrayList<>();
         latest.forEach(line -> line.number(name).ifPresent(values::add));

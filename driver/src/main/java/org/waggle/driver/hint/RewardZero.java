@@ -3,9 +3,9 @@ package org.waggle.driver.hint;
 import java.util.Optional;
 
 /**
- * No completion has been rewarded for a while.
+ * Warns when all rewards have been 0 for several steps.
  *
- * @param steps steps in a row, &gt;= 1
+ * @param steps the number of consecutive steps, &gt;= 1
  */
 record RewardZero(int steps) implements Hint {
     @Override

@@ -1,4 +1,4 @@
-/** One-line hints where a run goes wrong in a known way: what is seen, and what to do. */
+/** One-line hints for known training failure modes, each with a symptom and a remedy. */
 @NullMarked
 package org.waggle.driver.hint;
 

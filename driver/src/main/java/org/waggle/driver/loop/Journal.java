@@ -4,14 +4,14 @@ import org.waggle.driver.plan.Experience;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.state.Policies;
 
-/** What is written down of a run while it goes on; the loop tells, and knows nothing of files or screens. */
+/** Records a run's progress through callbacks from the training loop, which does no I/O itself. */
 public interface Journal {
-    /** A step begins. */
+    /** Called before each step. */
     void begin(Step step);
 
-    /** An update was made. */
+    /** Called after each optimizer update. */
     void learned(Learner.Learned learned);
 
-    /** A step is done: evaluate, report and save whatever is due. */
+    /** Called after each step, to evaluate, report and checkpoint when due. */
     void end(Step step, Experience experience, Policies policies);
 }

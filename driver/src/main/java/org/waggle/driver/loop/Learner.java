@@ -32,7 +32,7 @@ public final class Learner {
     private final UpdateStage updateStage;
     private final ShardCut cut;
 
-    /** A learner. */
+    /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {
         this.context = context;
         this.gradientStage = new GradientStage(context);
@@ -41,14 +41,14 @@ public final class Learner {
     }
 
     /**
-     * What came of an update.
+     * The result of an update.
      *
-     * @param policies the next version, or the same if there was nothing to train on
-     * @param sums what the lanes had to report, {@code loss}, {@code grad_norm} and {@code lr} among it
+     * @param policies the next version, or the same one if there was nothing to train on
+     * @param sums the update's metrics, including {@code loss}, {@code grad_norm} and {@code lr}
      */
     public record Learned(Policies policies, WeightedSums sums) {}
 
-    /** Descends the objective's gradient once; where nothing was selected, nothing changes. */
+    /** Takes one optimizer step on the objective, or skips it if the batch is empty. */
     Learned update(Step step, int update, Experience experience, Policies current) {
         Policies policies = update == 0 ? updateStage.withValueBiases(experience.valueBiases(), current) : current;
         if (!experience.plan().hasWork(update)) {
@@ -93,7 +93,7 @@ public final class Learner {
         }
     }
 
-    /** The rate of each node that has something to train on, NaN for another, [nodes]. */
+    /** Returns each node's learning rate, [nodes], with NaN for nodes that have nothing to train on. */
     private static double[] rates(Step step, int update, List<OptimizerRecipe> recipes, Experience experience) {
         double[] rates = new double[recipes.size()];
         for (int node = 0; node < rates.length; node++) {
@@ -128,7 +128,7 @@ public final class Learner {
                 .toList();
     }
 
-    /** Norm of each node's gradient over all its shards; refuses one that isn't finite, by the parameter's name. */
+    /** Returns each node's global gradient norm. Throws on a non-finite gradient, naming the parameter. */
     private List<Double> norms(Step step, Gradient gradient) {
         double[] squares = new double[context.specs().size()];
         for (ReducedShard.Partial partial : gradient.partials()) {
@@ -166,7 +166,7 @@ public final class Learner {
                 nodes++;
             }
         }
-        // Lanes report parts of their node's loss without weight: the nodes weigh, and the mean is over them.
+        // Lanes report partial losses with weight 0. Adding the node count gives the mean over nodes.
         return sums.add("loss", 0, nodes);
     }
 }

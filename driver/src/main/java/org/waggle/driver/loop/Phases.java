@@ -19,7 +19,7 @@ import org.waggle.driver.stage.SampleStore;
 import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.Policies;
 
-/** How phases begin, and where their experience comes from. */
+/** Handles phase transitions and collects each step's training batch. */
 public final class Phases {
     private final RunContext context;
     private final PhaseTasks tasks;
@@ -31,9 +31,9 @@ public final class Phases {
     private ComponentStates states;
 
     /**
-     * The phases of a run.
+     * Creates the phase handler for a run.
      *
-     * @param states what the components kept of the last finished step
+     * @param states the components' state after the last finished step
      */
     public Phases(
             RunContext context,
@@ -53,8 +53,8 @@ public final class Phases {
     }
 
     /**
-     * The policies as the step finds them: without moments at the first of a phase, unless that keeps them, and with
-     * the reference it is due.
+     * Prepares the policies for a step. Resets the optimizer moments at the start of a phase, unless the phase keeps
+     * them, and refreshes the reference policy when due.
      */
     Policies enter(Step step, Policies policies) {
         Policies entered = step.inPhase() == 1 ? begun(step.phase(), policies) : policies;
@@ -72,7 +72,7 @@ public final class Phases {
     }
 
     private Policies withNewReference(Policies policies) {
-        // The old one is part of the state before the step, and goes.
+        // Defer stop requests: freeing the old reference destroys part of the pre-step state.
         context.stop().commit();
         Policies bare = withoutReference(policies);
         return bare.withReference(Optional.of(initialStage.reference(bare)));
@@ -83,7 +83,7 @@ public final class Phases {
         return policies.withReference(Optional.empty());
     }
 
-    /** What the step trains on. */
+    /** Collects the step's training batch. */
     Experience experience(Step step, Policies policies) {
         Experience experience =
                 source(step).collect(step, policies, step.inPhase() == 1 ? ComponentStates.NONE : states);

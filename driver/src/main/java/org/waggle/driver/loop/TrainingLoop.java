@@ -6,9 +6,9 @@ import org.waggle.driver.plan.Step;
 import org.waggle.driver.state.Policies;
 
 /**
- * Post-training, as the papers write it: collect experience with the current policies, descend the objective's gradient
- * on it, repeat. What a phase collects and how (rollout → shuffle by group → score → advantage → select → shuffle to
- * lanes, or demonstrations) is its {@link ExperienceSource}; the loop sees a list of nodes and never asks how many.
+ * The post-training loop: collect experience with the current policies, take gradient steps on it, and repeat. A
+ * phase's {@link ExperienceSource} supplies the experience, from demonstrations or by rollout → shuffle by group →
+ * score → advantage → select → shuffle to lanes. The loop is the same for any number of nodes.
  */
 public final class TrainingLoop {
     private final Phases phases;
@@ -16,11 +16,11 @@ public final class TrainingLoop {
     private final Journal journal;
 
     /**
-     * A loop.
+     * Creates the loop.
      *
-     * @param phases how phases begin and where their experience comes from
-     * @param learner gradient → shuffle by shard → update
-     * @param journal evaluates, reports and saves
+     * @param phases handles phase transitions and collects batches
+     * @param learner performs optimizer updates
+     * @param journal evaluates, reports and saves checkpoints
      */
     public TrainingLoop(Phases phases, Learner learner, Journal journal) {
         this.phases = phases;

@@ -1,4 +1,4 @@
-/** The training loop and what it goes through. */
+/** The training loop, with its phase transitions and optimizer updates. */
 @NullMarked
 package org.waggle.driver.loop;
 

@@ -17,22 +17,22 @@ public record MemoryCheck(PlacedRun run) {
     private static final double MEBIBYTE = 1 << 20;
     private static final double GIBIBYTE = 1 << 30;
 
-    /** What Spark, the JVM and libtorch take by themselves. */
+    /** The baseline memory use of Spark, the JVM and libtorch. */
     private static final double PROCESS_BYTES = 700e6;
 
     private static final double OVERHEAD_FACTOR = 0.1;
     private static final double MIN_OVERHEAD = 384 * MEBIBYTE;
 
-    /** Advice must remove this share of a shortage. */
+    /** A remedy is suggested only if it removes at least this fraction of the shortage. */
     private static final double MIN_SAVING = 0.05;
 
     private static final String LARGER_GPU = "use a GPU with more memory";
 
     /**
-     * One comparison.
+     * The result of checking host or GPU memory.
      *
-     * @param found what is needed and what is there
-     * @param advice empty if it fits
+     * @param found describes the required and the available memory
+     * @param advice empty if the run fits
      */
     public record Result(String found, String advice) {
         /** Returns a warning if it does not fit. */
@@ -118,7 +118,7 @@ public record MemoryCheck(PlacedRun run) {
     }
 
     /**
-     * Refuses a run that needs more heap than this process may take, as in a session that somebody else started.
+     * Rejects a run that exceeds this JVM's maximum heap, as can happen in a Spark session that Waggle did not start.
      *
      * @throws RunException of kind {@link FailureKind#RESOURCE}
      */

@@ -12,16 +12,16 @@ import java.util.Locale;
 record MemoryPart(When when, Owner owner, String what, double bytes, String remark, boolean onGpu, String base) {
     private static final double MEBIBYTE = 1 << 20;
 
-    /** Work that memory is needed for. */
+    /** The stage during which the memory is held. */
     enum When {
         ALWAYS,
         GENERATION,
         GRADIENT
     }
 
-    /** How often a part is there. All but {@link #RUN} are outside the heap. */
+    /** The scope that holds one copy of a part. All but {@link #RUN} are off-heap. */
     enum Owner {
-        /** Once, cut into shards on the heaps of all executors. */
+        /** One copy per run, sharded across the executors' heaps. */
         RUN("all heaps"),
         PROCESS("per process"),
         LANE("per lane"),

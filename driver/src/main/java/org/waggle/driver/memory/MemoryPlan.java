@@ -26,12 +26,12 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
-/** What one trained model will hold in memory, counted from its shape and its part of the recipe. */
+/** Estimates one trained model's memory use from its shape and its part of the recipe. */
 record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     private static final int STATE_BYTES = 3 * Float.BYTES;
     private static final int PREVIEW_SLOTS = 4;
 
-    /** The parts, one a line, and their sums. */
+    /** Returns one line per memory part, followed by the totals. */
     List<String> lines() {
         List<MemoryPart> parts = parts();
         List<String> lines = new ArrayList<>(List.of("memory"));

@@ -11,15 +11,17 @@ import java.util.TimerTask;
 import java.util.stream.Stream;
 
 /**
- * Resident memory of this process and of those that it started, theirs included: local executors, workers of rewards in
- * Python. Pages that they share are counted for each. Where the system tells (Linux); executors on other machines are
- * not seen.
+ * Tracks the resident memory (RSS) of this process and its descendants, such as local executors and Python reward
+ * workers. Shared pages count once per process. It works only on Linux and excludes executors on other machines.
  */
 public final class ResidentMemory implements AutoCloseable {
     private static final String NOW = "VmRSS:";
     private static final String HIGHEST = "VmHWM:";
 
-    /** Finding the descendants reads all of /proc, which takes several milliseconds from the lanes. */
+    /**
+     * The polling interval. Listing descendants scans all of /proc, which takes several milliseconds of CPU from
+     * training.
+     */
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     private static final long KIBIBYTE = 1024;
@@ -29,7 +31,7 @@ public final class ResidentMemory implements AutoCloseable {
 
     private ResidentMemory() {}
 
-    /** Watches from now on. */
+    /** Starts polling in the background. */
     public static ResidentMemory watched() {
         ResidentMemory memory = new ResidentMemory();
         TimerTask look = new TimerTask() {
@@ -42,13 +44,16 @@ public final class ResidentMemory implements AutoCloseable {
         return memory;
     }
 
-    /** Bytes now and at most so far, by the name of the metric; empty where the system doesn't tell. */
+    /** Returns the current and peak RSS in bytes, by metric name; empty if the OS does not report them. */
     public Map<String, Double> resident() {
         long now = look();
         return now == 0 ? Map.of() : Map.of("memory/rss", (double) now, "memory/peak_rss", (double) peak());
     }
 
-    /** The system knows the highest value of this process alone, also between two looks. */
+    /**
+     * Samples the total RSS and updates the peak. The kernel's high-water mark catches peaks between samples, for this
+     * process only.
+     */
     private synchronized long look() {
         ProcessHandle self = ProcessHandle.current();
         long now = Stream.concat(Stream.of(self), self.descendants())
@@ -62,7 +67,7 @@ public final class ResidentMemory implements AutoCloseable {
         return peak;
     }
 
-    /** A process that has ended meanwhile has none. */
+    /** Reads a size from a process's /proc status, or returns 0 if the process has exited. */
     private static long bytes(ProcessHandle process, String name) {
         try {
             return Files.readAllLines(Path.of("/proc", String.valueOf(process.pid()), "status")).stream()

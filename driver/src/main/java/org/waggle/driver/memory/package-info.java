@@ -1,4 +1,4 @@
-/** What a run needs of memory, and what it takes. */
+/** Estimates and measures a run's memory use. */
 @NullMarked
 package org.waggle.driver.memory;
 

@@ -9,12 +9,12 @@ public final class MetricsFile {
     private MetricsFile() {}
 
     /**
-     * All lines in their order. What follows the last line break is left out: the run that writes it, or the kill that
-     * ended it, hadn't finished it.
+     * Parses all lines in order. Text after the last newline is ignored, because the run is still writing it or was
+     * killed while doing so.
      *
-     * @param source name of the file, for messages
+     * @param source the file name, for error messages
      * @param text the whole file
-     * @throws RunException if a finished line can't be read; it names file and line
+     * @throws RunException if a complete line is malformed; the message names the file and line
      */
     public static List<MetricsLine> parse(String source, String text) {
         List<MetricsLine> lines = new ArrayList<>();

@@ -18,20 +18,19 @@ import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
 
 /**
- * One step, as one line of {@code metrics.jsonl}: of one node, or of all nodes together, each of whose own numbers have
- * names {@code node/NAME/…}.
+ * One step's metrics, stored as one line of {@code metrics.jsonl}. It covers one node or all nodes together; in the
+ * latter case, per-node metrics are named {@code node/NAME/…}.
  *
- * @param step global step over all phases, from 1
- * @param phase name of the phase
- * @param node name of the policy; {@link #MEAN} of several
- * @param updates optimizer updates so far, this step's included
- * @param numbers what was measured, by the field's names ({@code reward/mean}, {@code time/step} in seconds,
- *     {@code memory/peak_rss} in bytes); a name that was not measured is absent, a number may be NaN or infinite
- * @param hints hints that began at this step
+ * @param step the one-based global step across all phases
+ * @param node the policy's name, or {@link #MEAN} for several
+ * @param updates optimizer updates so far, including this step's
+ * @param numbers the metrics by their conventional names ({@code reward/mean}, {@code time/step} in seconds,
+ *     {@code memory/peak_rss} in bytes); unmeasured ones are absent, and values may be NaN or infinite
+ * @param hints the hints that are new at this step
  */
 public record MetricsLine(
         int step, String phase, String node, long updates, Map<String, Double> numbers, List<String> hints) {
-    /** What several nodes together are called. */
+    /** The node name of a line that aggregates several nodes. */
     public static final String MEAN = "mean";
 
     /** The name of the validation loss. */
@@ -40,19 +39,19 @@ public record MetricsLine(
     private static final String NODE = "node/";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Copies the numbers, in their order, and the hints. */
+    /** Copies the metrics, preserving their order, and the hints. */
     public MetricsLine {
         numbers = Collections.unmodifiableMap(new LinkedHashMap<>(numbers));
         hints = List.copyOf(hints);
     }
 
-    /** The number of that name, if it was measured. */
+    /** Returns the named metric, if it was measured. */
     public OptionalDouble number(String name) {
         Double value = numbers.get(name);
         return value == null ? OptionalDouble.empty() : OptionalDouble.of(value);
     }
 
-    /** This line, and after it one for each node whose numbers are in it, by their names without the node's. */
+    /** Returns this line followed by one line per node in it, with the node prefix removed from metric names. */
     public List<MetricsLine> byNode() {
         SortedMap<String, Map<String, Double>> nodes = new TreeMap<>();
         numbers.forEach((name, value) -> {
@@ -87,12 +86,12 @@ public record MetricsLine(
                 .toList();
     }
 
-    /** This line with further hints. */
+    /** Returns a copy whose hints are replaced by the given ones. */
     public MetricsLine withHints(List<String> further) {
         return new MetricsLine(step, phase, node, updates, numbers, further);
     }
 
-    /** One JSON object without a line break; what is not finite is written as a string, as JSON has no such numbers. */
+    /** Returns a single-line JSON object. Non-finite values are written as strings, since JSON has no such numbers. */
     public String toJson() {
         ObjectNode object = JSON.createObjectNode();
         object.put("step", step).put("phase", phase).put("node", node).put("updates", updates);
@@ -102,9 +101,9 @@ public record MetricsLine(
     }
 
     /**
-     * Reads what {@link #toJson} wrote; numbers with names of a later version are kept.
+     * Parses the output of {@link #toJson}, keeping unknown metrics from newer versions.
      *
-     * @throws RunException if it isn't such a line
+     * @throws RunException if the line is malformed
      */
     public static MetricsLine parse(String text) {
         try {

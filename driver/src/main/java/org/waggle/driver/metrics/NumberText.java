@@ -5,31 +5,32 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Numbers as people read them, the same in every locale. */
+/** Formats numbers for display, independently of the locale. */
 public final class NumberText {
     private static final String[] UNITS = {"", "k", "M", "G", "T"};
 
     private NumberText() {}
 
-    /** A number with that many decimals: {@code 0.71}. */
+    /** Formats a number with a fixed number of decimals: {@code 0.71}. */
     public static String fixed(double value, int decimals) {
         return String.format(Locale.ROOT, "%." + decimals + "f", value);
     }
 
-    /** A number with its standard error, {@code 0.47 ± 0.03}; without it unless it is above 0. */
+    /** Formats a number with its standard error, if that is positive: {@code 0.47 ± 0.03}. */
     public static String withError(double value, double standardError, int decimals) {
         return standardError > 0
                 ? fixed(value, decimals) + " ± " + fixed(standardError, decimals)
                 : fixed(value, decimals);
     }
 
-    /** A whole number in groups of three digits: {@code 12,345}. */
+    /** Formats a number as an integer with thousands separators: {@code 12,345}. */
     public static String grouped(double value) {
         return String.format(Locale.ROOT, "%,.0f", value);
     }
 
     /**
-     * Three significant digits and a letter for thousands: {@code 1.5k}, {@code 250M}, {@code 0.0125}, {@code 2e-05}.
+     * Formats a number with three significant digits and an SI suffix if large: {@code 1.5k}, {@code 250M},
+     * {@code 0.0125}, {@code 2e-05}.
      */
     public static String compact(double value) {
         return compact(value, 3);
@@ -53,7 +54,7 @@ public final class NumberText {
         return rounded.stripTrailingZeros().toPlainString() + UNITS[unit];
     }
 
-    /** A duration by its two largest units: {@code 9s}, {@code 1m20s}, {@code 2h05m}; rounded to seconds. */
+    /** Formats a duration, rounded to seconds, in its two largest units: {@code 9s}, {@code 1m20s}, {@code 2h05m}. */
     public static String duration(Duration duration) {
         long seconds = Math.max(0, Math.round(duration.toMillis() / 1000.0));
         if (seconds < 60) {

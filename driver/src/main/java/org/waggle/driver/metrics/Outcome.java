@@ -4,22 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The held-out score ({@link MetricsLine#heldOutScore}) before and after reinforcement learning, or as far as it was
- * measured.
+ * The held-out score ({@link MetricsLine#heldOutScore}) before and after reinforcement learning, or up to the latest
+ * evaluation.
  *
- * @param before the last evaluation of the run's first phase; of a run with one phase its first evaluation
+ * @param before the last evaluation of the first phase or, in a single-phase run, the first evaluation
  * @param after the last evaluation of the run
  */
 public record Outcome(Point before, Point after) {
     /**
-     * One evaluation.
+     * The result of one evaluation.
      *
-     * @param step global step after which it was made
-     * @param phase name of that step's phase
-     * @param accuracy what it found
+     * @param step the global step after which it ran
+     * @param phase the name of that step's phase
      */
     public record Point(int step, String phase, Accuracy accuracy) {
-        /** Like {@code 0.47 ± 0.03 at step 60 (sft)}. */
+        /** Returns text such as {@code 0.47 ± 0.03 at step 60 (sft)}. */
         public String text() {
             return accuracy.text() + " at step " + step + " (" + phase + ")";
         }

@@ -1,4 +1,4 @@
-/** What a step measured, as a line of the run folder's metrics.jsonl, and what follows from the lines of a run. */
+/** Per-step metrics, stored in the run folder's metrics.jsonl, and the summaries derived from them. */
 @NullMarked
 package org.waggle.driver.metrics;
 

@@ -2,7 +2,7 @@ package org.waggle.driver.observe;
 
 import org.apache.spark.SparkConf;
 
-/** What log lines say of where they come from: keys of SLF4J's MDC. */
+/** The SLF4J MDC keys that identify where a log line comes from. */
 final class LogKey {
     /** Name of the recipe, from the application's name. */
     static final String RUN = "waggle.run";
@@ -10,10 +10,10 @@ final class LogKey {
     /** Step of the run, from 1. */
     static final String STEP = "waggle.step";
 
-    /** What is done: {@code rollout}, {@code evaluate held-out}, {@code initial weights}. */
+    /** The current stage, such as {@code rollout}, {@code evaluate held-out} or {@code initial weights}. */
     static final String STAGE = "waggle.stage";
 
-    /** Partition of the stage, from 0: its lane where the stage is cut into lanes. */
+    /** The zero-based partition index, which is the lane in stages partitioned by lane. */
     static final String LANE = "waggle.lane";
 
     private static final String PREFIX = "waggle ";

@@ -10,7 +10,7 @@ import org.apache.spark.api.plugin.PluginContext;
 import org.slf4j.MDC;
 
 /**
- * A gauge for each number of {@code metrics.jsonl}, from the step on that first measures it. Prometheus reads
+ * Registers a gauge for each metric of {@code metrics.jsonl} when it is first logged. Prometheus reads
  * {@code reward/mean} as
  * {@code metrics_NAMESPACE_driver_plugin_org_waggle_driver_observe_ObservedRun_reward_mean_Value}.
  */

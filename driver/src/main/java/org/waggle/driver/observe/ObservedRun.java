@@ -5,9 +5,9 @@ import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.SparkPlugin;
 
 /**
- * Shows a run to the outside, if {@code spark.plugins} names this class: its newest numbers are gauges of Spark's
- * metrics system, and log lines of tasks have {@code waggle.run}, {@code waggle.step}, {@code waggle.stage} and
- * {@code waggle.lane} in their context (SLF4J's MDC).
+ * A monitoring plugin, enabled by listing this class in {@code spark.plugins}. It exposes a run's latest metrics as
+ * Spark gauges, and adds {@code waggle.run}, {@code waggle.step}, {@code waggle.stage} and {@code waggle.lane} to the
+ * SLF4J MDC of tasks.
  */
 public final class ObservedRun implements SparkPlugin {
     @Override

@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** The newest value of each number of the run in this process; kept until the next run's replace it. */
+/** Holds the latest value of each metric in this process. Values outlive their run until another overwrites them. */
 public final class RunNumbers {
     private static final RunNumbers THIS_PROCESS = new RunNumbers();
 
@@ -17,12 +17,12 @@ public final class RunNumbers {
 
     RunNumbers() {}
 
-    /** The one that Spark's plugin reads. */
+    /** Returns the process-wide instance, which the Spark plugin reads. */
     public static RunNumbers ofThisProcess() {
         return THIS_PROCESS;
     }
 
-    /** Takes over the numbers of a step that has ended, beside them {@code step} and {@code updates}. */
+    /** Publishes a finished step's metrics, plus {@code step} and {@code updates}. */
     public void show(MetricsLine line) {
         put("step", line.step());
         put("updates", (double) line.updates());
@@ -35,7 +35,7 @@ public final class RunNumbers {
         }
     }
 
-    /** Names so far. */
+    /** Returns the metric names seen so far. */
     Set<String> names() {
         return Set.copyOf(newest.keySet());
     }
@@ -45,12 +45,11 @@ public final class RunNumbers {
         return newest.getOrDefault(name, Double.NaN);
     }
 
-    /** Tells of names that weren't there before. */
+    /** Registers a listener for new metric names. */
     void watch(Consumer<String> watcher) {
         watchers.add(watcher);
     }
 
-    /** Tells no more. */
     void unwatch(Consumer<String> watcher) {
         watchers.remove(watcher);
     }

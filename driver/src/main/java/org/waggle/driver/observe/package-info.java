@@ -1,6 +1,4 @@
-/**
- * What others see of a run while it goes on: numbers for Prometheus, and what log lines say of where they come from.
- */
+/** Live monitoring of a run: Prometheus metrics and logging context. */
 @NullMarked
 package org.waggle.driver.observe;
 

@@ -16,7 +16,7 @@ import org.waggle.executor.gradient.CriticValues;
 /**
  * Initialises and measures the critics of a phase, one per node.
  *
- * @param phase which may have none
+ * @param phase the RL phase, which need not use a critic
  * @param nodes number of nodes
  */
 record Critics(Reinforcement phase, int nodes) {

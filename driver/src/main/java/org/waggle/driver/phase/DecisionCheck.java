@@ -15,11 +15,11 @@ import org.waggle.common.data.SampleSummary;
 import org.waggle.common.spi.Allocator.Allotment;
 import org.waggle.executor.guard.Guarded;
 
-/** Checks what allocators and selectors decide, so that what they get wrong is told by their name. */
+/** Validates the output of allocators and selectors, so that errors name the component at fault. */
 final class DecisionCheck {
     private DecisionCheck() {}
 
-    /** Allotments for problems of the step, each at most once in a round. */
+    /** Checks that each allotment requests samples for one of the step's problems, at most once per round. */
     static List<Allotment> allotments(Guarded<?> allocator, int problems, List<Allotment> round, String about) {
         for (Allotment each : round) {
             allocator.check(
@@ -38,14 +38,14 @@ final class DecisionCheck {
         return List.copyOf(round);
     }
 
-    /** Numbers that a component keeps. */
+    /** Checks that all values in a component's state are finite. */
     static SortedMap<String, Double> state(Guarded<?> component, SortedMap<String, Double> state, String about) {
         state.forEach((name, number) ->
                 component.check(Double.isFinite(number), "state " + name + " is " + number, "must be finite", about));
         return new TreeMap<>(state);
     }
 
-    /** Picks of samples that were drawn. */
+    /** Checks that picks refer to completions in the batch, and have finite weights and labels. */
     static List<Pick> picks(Guarded<?> selector, List<GroupSummary> batch, List<Pick> picks, String about) {
         Map<GroupId, GroupSummary> groups =
                 batch.stream().collect(Collectors.toMap(GroupSummary::id, Function.identity()));

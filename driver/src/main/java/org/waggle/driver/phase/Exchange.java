@@ -14,16 +14,16 @@ import org.waggle.driver.state.Policies;
 import org.waggle.executor.gradient.BehaviourPolicy;
 import org.waggle.executor.score.ScoreWorker;
 
-/** What the nodes of a run train on besides the groups that they drew themselves. */
+/** Shares rollouts between the nodes of a run, so that they can train on groups that others sampled. */
 public interface Exchange extends AutoCloseable {
-    /** How each node's groups of a round are shared out, [nodes]. */
+    /** Returns how many local and external groups each node uses per round, [nodes]. */
     List<Draw.Shares> shares(Reinforcement phase);
 
     /**
-     * The groups of a round with those that nodes take of others.
+     * Returns the round's groups, including those that nodes receive from others.
      *
-     * @param judges how each node judges, [nodes]
-     * @param own what the nodes drew themselves
+     * @param judges each node's scorer, [nodes]
+     * @param own the groups that the nodes sampled themselves
      */
     Round after(NodeDecisions decisions, List<ScoreWorker> judges, Scored own, Policies policies);
 
@@ -31,36 +31,36 @@ public interface Exchange extends AutoCloseable {
     void close();
 
     /**
-     * What the nodes of a round train on.
+     * The training data of all nodes after an exchange.
      *
      * @param scored all groups
-     * @param behaviour which policy a completion counts as drawn by
-     * @param numbers for the metrics, by name
+     * @param behaviour which policy is treated as having sampled a completion
+     * @param numbers the exchange's metrics, by name
      */
     record Round(Scored scored, BehaviourPolicy behaviour, Map<String, Double> numbers) {}
 
-    /** An exchange as a recipe has it, which opens it when a run begins or goes on. */
+    /** An exchange's recipe settings, which open the exchange when a run starts or resumes. */
     interface Opener extends ExchangeRecipe {
-        /** The exchange of a run; the loop closes it. */
+        /** Opens the exchange for a run. The caller must close it. */
         Exchange open(RunContext context, Run run);
     }
 
     /**
      * The run that an exchange belongs to.
      *
-     * @param folder where it keeps what must outlive a driver
-     * @param finished last step that needn't be made again, 0 for none
-     * @param lines metrics of all steps so far, also of those before a resume
-     * @param log gets lines for a person
+     * @param folder where to store state that must survive a driver restart
+     * @param finished the last completed step that will not be repeated; 0 for none
+     * @param lines the metrics of all steps so far, including those before a resume
+     * @param log receives messages for the user
      */
     record Run(RunFolder folder, int finished, Supplier<List<MetricsLine>> lines, Consumer<String> log) {}
 
-    /** The exchange that a run's recipe asks for. */
+    /** Opens the exchange configured in the run's recipe. */
     static Exchange of(RunContext context, Run run) {
         return context.recipe().exchange() instanceof Opener opener ? opener.open(context, run) : none(context);
     }
 
-    /** Nodes train on their own groups alone. */
+    /** Returns an exchange that shares nothing. */
     private static Exchange none(RunContext context) {
         return new Exchange() {
             @Override

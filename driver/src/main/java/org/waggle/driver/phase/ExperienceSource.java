@@ -9,9 +9,9 @@ import org.waggle.driver.state.Policies;
 /** Where a phase's training data comes from: demonstrations, or the policies' own rollouts. */
 public interface ExperienceSource {
     /**
-     * What a step trains on; to be closed after its updates.
+     * Collects a step's training batch, which the caller must close after the updates.
      *
-     * @param states what the phase's components kept of the steps before
+     * @param states the state of the phase's components after the previous step
      */
     Experience collect(Step step, Policies policies, ComponentStates states);
 

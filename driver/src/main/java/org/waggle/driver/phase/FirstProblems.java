@@ -22,22 +22,20 @@ import org.waggle.executor.rollout.PromptRoom;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * Gives a node's model the first problems of its recipe before anything is written: what it can't take is told as the
- * recipe's fault, and leaves no run behind.
+ * Validates a recipe's first problems against a node's model before anything is written. A problem that the model
+ * cannot process is reported as a recipe error and leaves no run folder behind.
  *
- * @param recipe whose tasks make their problems themselves
- * @param node what the node trains on
- * @param model who is given them
+ * @param recipe a recipe whose tasks generate their own problems
  */
 public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     private static final int MOST = 64;
 
-    /** The first thing that is wrong. */
+    /** Returns the first error found, if any. */
     public Optional<Objection> objection() {
         return uses().stream().map(this::objection).flatMap(Optional::stream).findFirst();
     }
 
-    /** Tokens of the longest of the first training prompts. */
+    /** Returns the length in tokens of the longest of the first training prompts. */
     public int longestPrompt() {
         Use training = new Use("", Split.TRAIN, MOST, (index, problem) -> {});
         return problems(training).stream()
@@ -47,11 +45,11 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     }
 
     /**
-     * Something that problems are used for.
+     * A phase or evaluator that consumes problems.
      *
-     * @param key where the recipe says so
-     * @param most problems that it takes first
-     * @param taken takes one, by its index
+     * @param key its key in the recipe
+     * @param most the number of problems in its first batch
+     * @param taken validates one problem, given its index
      */
     private record Use(String key, Split split, int most, Taker taken) {}
 
@@ -63,7 +61,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
         List<Use> uses = new ArrayList<>();
         recipe.phases().stream()
                 .filter(phase -> !phase.hasOwnTask())
-                // Its examples come from the environment, which is opened later.
+                // Such SFT examples come from the environment, which is opened later.
                 .filter(phase -> !(recipe.hasEnvironment() && phase instanceof Supervised))
                 .forEach(phase -> uses.add(new Use(
                         "phases." + phase.name(), Split.TRAIN, phase.problemsPerStep(), taker(Phase.of(phase)))));
@@ -85,7 +83,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
         return (index, problem) -> room.tokens(reader(), problem);
     }
 
-    /** What the vocabulary lacks is the model's fault, what else goes wrong is the use's. */
+    /** Attributes tokenization errors to the model's recipe key, and all others to the phase or evaluator. */
     private Optional<Objection> objection(Use use) {
         List<Problem> problems = problems(use);
         return refused(vocabulary(), problems, place -> reader().tokens(problems.get(place)))

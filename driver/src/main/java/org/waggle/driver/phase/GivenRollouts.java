@@ -21,7 +21,7 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.rollout.GivenReplies;
 import org.waggle.executor.score.ScoreWorker;
 
-/** Replies that the task has, judged as if they had been drawn. */
+/** Scores the task's own completions as if the policy had sampled them. */
 final class GivenRollouts implements Rollouts {
     private final Reinforcement phase;
     private final RunContext context;

@@ -29,7 +29,7 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
-/** Training of a judge on replies that are labelled right or wrong, or rated. */
+/** A phase that trains a reward model on completions with correctness labels or ratings. */
 @Doc("Trains an outcome or process reward model on completions with correctness labels or ratings.")
 public record Labelled(
         @Doc("Phase name in metrics and progress output. Defaults to its type.")
@@ -65,7 +65,7 @@ public record Labelled(
         @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Labelled {
         TextPhase.check(steps, batchSize, passes);
     }

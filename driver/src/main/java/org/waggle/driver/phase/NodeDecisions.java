@@ -29,16 +29,13 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.rollout.RolloutRequest;
 
 /**
- * What a phase's components decide from summaries. Each is asked once for every node, with that node's groups alone:
- * policies don't compete with each other for samples, places in the batch or baselines.
+ * Runs a phase's allocator, selector and advantage estimator on group summaries. Each is called separately per node,
+ * with only that node's groups, so policies do not compete for samples or batch space, or share baselines.
  *
- * @param step the step
- * @param phase its phase
- * @param nodes the nodes, in their order
- * @param shares how many groups each node draws and wants of others, [nodes]
- * @param seed seed of the run
- * @param states what the components kept of the steps before
- * @param timeoutSeconds seconds that a decision may take
+ * @param shares how many groups each node samples itself and requests from others, [nodes]
+ * @param seed the run's seed
+ * @param states the components' state after the previous step
+ * @param timeoutSeconds the timeout for one component call
  */
 public record NodeDecisions(
         Step step,
@@ -48,7 +45,7 @@ public record NodeDecisions(
         Seed seed,
         ComponentStates states,
         int timeoutSeconds) {
-    /** A component that decides once a node and step. */
+    /** The extension points that are called for each node in each step. */
     private enum Axis {
         ALLOCATOR("allocate"),
         SELECTOR("select"),
@@ -67,9 +64,10 @@ public record NodeDecisions(
     }
 
     /**
-     * The next round of all nodes, empty if none wants more. A node that had enough once isn't asked again.
+     * Returns all nodes' requests for the next sampling round, or none when sampling is done. A node's allocator is not
+     * called again after an empty round.
      *
-     * @param rounds what was drawn so far by all nodes, one list for each round
+     * @param rounds the groups sampled so far by all nodes, one list per round
      */
     List<RolloutRequest> next(List<List<GroupSummary>> rounds) {
         List<RolloutRequest> requests = new ArrayList<>();
@@ -84,12 +82,12 @@ public record NodeDecisions(
         return requests;
     }
 
-    /** Whether a node looks at groups of others. */
+    /** Returns whether a node receives groups from other nodes. */
     public boolean receives(int node) {
         return nodes.get(node).trains(phase) && shares.get(node).external() > 0;
     }
 
-    /** What the order in which a node looks at groups of others follows from. */
+    /** Returns the seed for the order in which a node considers other nodes' groups. */
     public Seed exchangeSeed(int node) {
         return seed.at("exchange").at(step.number()).at(node);
     }
@@ -104,7 +102,7 @@ public record NodeDecisions(
                 it -> DecisionCheck.allotments(allocator, problems, it.next(problems, drawn, round), about(node)));
     }
 
-    /** What all nodes train on; nothing where they are frozen. */
+    /** Selects the completions to train on for every node that is not frozen. */
     List<Pick> picks(List<GroupSummary> batch) {
         return IntStream.range(0, nodes.size())
                 .filter(node -> nodes.get(node).trains(phase))
@@ -113,7 +111,7 @@ public record NodeDecisions(
                 .toList();
     }
 
-    /** Without the groups that so many completions were dropped of that the advantage has nothing to compare. */
+    /** Removes groups that dropped completions have left too small for the advantage estimator. */
     private List<GroupSummary> comparable(List<GroupSummary> batch) {
         return batch.stream()
                 .filter(group -> group.dropped() == 0
@@ -130,7 +128,10 @@ public record NodeDecisions(
         return phase.objective().comparesTypical() ? withTypical(picks, batch) : picks;
     }
 
-    /** The picks, each with its group's first completion behind: all were drawn alike, so it is as typical as any. */
+    /**
+     * Appends each group's first completion to its picks as the typical sample. Any would do, since all were sampled
+     * alike.
+     */
     private static List<Pick> withTypical(List<Pick> picks, List<GroupSummary> batch) {
         Map<GroupId, Integer> first = batch.stream()
                 .filter(group -> !group.samples().isEmpty())
@@ -149,9 +150,10 @@ public record NodeDecisions(
     }
 
     /**
-     * The estimator of each node, fitted to its batch, [nodes]. Without limit of time, as it may ask the executors.
+     * Returns each node's advantage estimator fitted to its batch, [nodes]. There is no timeout, because fitting may
+     * run Spark jobs.
      *
-     * @param batches what each node has sampled
+     * @param batches returns a node's sampled batch
      */
     List<Guarded<AdvantageEstimator>> estimators(IntFunction<Batch> batches) {
         Guarded<AdvantageEstimator> estimator = guarded(Axis.ADVANTAGE, phase.advantage());
@@ -180,7 +182,7 @@ public record NodeDecisions(
                 id, step.firstProblem() + allotment.problem(), first, allotment.samples(), drawn.size());
     }
 
-    /** A node's groups of a batch. */
+    /** Returns the groups in a batch that belong to a node. */
     public static List<GroupSummary> of(int node, List<GroupSummary> batch) {
         return batch.stream().filter(summary -> summary.id().node() == node).toList();
     }
@@ -194,9 +196,9 @@ public record NodeDecisions(
     }
 
     /**
-     * What the components keep for the next step.
+     * Returns the components' state for the next step.
      *
-     * @param batch what the step may train on, of all nodes
+     * @param batch all nodes' groups before selection
      */
     ComponentStates statesAfter(List<GroupSummary> batch) {
         SortedMap<String, SortedMap<String, Double>> kept = new TreeMap<>();

@@ -22,7 +22,7 @@ import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.PreferenceWorker;
 import org.waggle.executor.guard.Guarded;
 
-/** Training on pairs of completions that the task prefers one of. */
+/** A phase that trains on preference pairs of chosen and rejected completions. */
 @Doc("Preference training on pairs of chosen and rejected completions.")
 public record Pairs(
         @Doc("Phase name in metrics and progress output. Defaults to its type.")
@@ -58,7 +58,7 @@ public record Pairs(
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Pairs {
         TextPhase.check(steps, batchSize, passes);
     }

@@ -12,7 +12,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 
-/** A phase as the training loop runs it: what a recipe says of it, and what it makes of the policies and the task. */
+/** A runnable training phase: its recipe settings, and how it builds batches from the policies and the task. */
 public interface Phase extends PhaseRecipe {
     /** Documents {@code passes}. */
     String PASSES_DOC =
@@ -29,28 +29,28 @@ public interface Phase extends PhaseRecipe {
     String STOPPING_DOC = "Ends the phase when a metric stops improving.";
 
     /**
-     * What its steps train on.
+     * Returns the source of this phase's training batches.
      *
-     * @param store where samples are written
-     * @param exchange what nodes train on besides their own groups
+     * @param store where rollouts are written
+     * @param exchange supplies groups from other nodes
      */
     ExperienceSource experience(RunContext context, SampleStore store, Exchange exchange);
 
     /**
-     * Refuses a training problem that a model can't take, as a step would.
+     * Checks that the model can process a training problem, failing as a training step would.
      *
-     * @param task whose problem it is
-     * @param seed what the task's problems follow from
-     * @throws org.waggle.common.failure.RunException if the model can't take it
+     * @param task the task that produced the problem
+     * @param seed the seed of the task's problems
+     * @throws org.waggle.common.failure.RunException if the model cannot process it
      */
     void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem);
 
-    /** Returns what the model sees of a training problem; the parameters are those of {@link #requireFits}. */
+    /** Returns the model's input sequences for a training problem. The parameters are those of {@link #requireFits}. */
     default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
         return List.of(ExampleSequence.prompt(TokenizerCache.prompts(model).tokens(problem)));
     }
 
-    /** What runs a phase of a recipe. */
+    /** Returns a recipe's phase as a runnable phase. */
     static Phase of(PhaseRecipe recipe) {
         return (Phase) recipe;
     }

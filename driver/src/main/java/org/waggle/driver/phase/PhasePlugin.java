@@ -16,7 +16,7 @@ import org.waggle.executor.reward.judge.ProcessJudge;
 import org.waggle.executor.reward.judge.VerdictForm;
 import org.waggle.executor.reward.judge.VerdictReward;
 
-/** The kinds of phases that come with Waggle, the methods that are phases of these kinds, and the models that judge. */
+/** Registers the built-in phase types, the methods based on them, and the reward model and LLM judge components. */
 public final class PhasePlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

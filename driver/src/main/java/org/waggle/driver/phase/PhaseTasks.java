@@ -29,25 +29,25 @@ import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Opens the tasks that phases have of their own. Their rows are read when the phase begins, and kept in the run's
- * folder, so that a phase that goes on has the same.
+ * Opens phase-specific tasks. Their rows are snapshotted into the run folder by the time the phase starts, so that a
+ * resumed phase sees the same data.
  *
- * @param context of the run
- * @param folder where it lies
- * @param storage the file systems
- * @param judges gives a recipe's rewards the judges that the run has trained
- * @param told is told what became of the rows
+ * @param judges binds a recipe's rewards to the reward models and judges that this run has trained
+ * @param told receives a summary of the kept and dropped rows
  */
 public record PhaseTasks(
         RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Consumer<String> told) {
-    /** Forgets what phases have read that begin anew, except for rows that their steps were planned by. */
+    /**
+     * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
+     * steps.
+     */
     public void cut(List<PhaseRecipe> notBegun, Lengths lengths) {
         notBegun.stream()
                 .filter(phase -> phase.hasOwnTask() && !lengths.rows().containsKey(phase.name()))
                 .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
     }
 
-    /** What the stages of a phase know: its own task and rewards in place of the recipe's, if it has any. */
+    /** Returns a phase's context, in which its own task and rewards, if any, replace the recipe's. */
     public RunContext of(PhaseRecipe phase) {
         RunContext judged = phase.rewards().isEmpty()
                 ? context

@@ -8,9 +8,9 @@ import org.waggle.driver.state.Policies;
 import org.waggle.executor.score.ScoreWorker;
 
 /**
- * Completions that exist, with the rewards that they had: no policy draws and nobody judges.
+ * Replays recorded completions with their original rewards, without sampling or scoring.
  *
- * @param stage takes them from the table
+ * @param stage reads them from the table
  */
 record RecordedRollouts(RecordedStage stage) implements Rollouts {
     @Override

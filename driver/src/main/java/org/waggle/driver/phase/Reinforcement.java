@@ -120,15 +120,15 @@ public record Reinforcement(
         implements Phase {
     /** Where the completions of a step come from. */
     public enum Completions {
-        /** The policy draws them, the allocator says how many. */
+        /** Sampled from the policy, in numbers set by the allocator. */
         DRAWN,
-        /** The phase's query gives them. */
+        /** Replayed from the phase's query over recorded rollouts. */
         RECORDED,
-        /** The task has them: its pairs, or its replies. */
+        /** Taken from the task's preference pairs or completions. */
         GIVEN
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public Reinforcement {
         Phase.check(steps, passes);
         Check.that(problems >= 1, "problems", problems, "must be >= 1");
@@ -249,7 +249,9 @@ public record Reinforcement(
                 .contradictions("phases.%s.sampler".formatted(name), sampler);
     }
 
-    /** A critic sees completions while the policy that draws them is open. */
+    /**
+     * Checks the critic's settings. It computes values during rollout, so the policy must sample its own completions.
+     */
     private List<String> contradictionsOfCritic(Recipe recipe) {
         boolean hasCritic = objective.trainsValueHead();
         if (hasCritic != advantage.usesCritic()) {

@@ -26,7 +26,9 @@ import org.waggle.executor.gradient.ReferenceLogRatios;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 
-/** Scored groups: rollout → shuffle by group → score → exchange → advantage → select → shuffle to gradient lanes. */
+/**
+ * Builds RL batches: rollout → shuffle by group → score → exchange → advantage → select → shuffle to gradient lanes.
+ */
 final class ReinforcementSource implements ExperienceSource {
     private final Reinforcement phase;
     private final RunContext context;

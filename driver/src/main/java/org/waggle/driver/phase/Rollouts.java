@@ -9,12 +9,12 @@ import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.score.ScoreWorker;
 
-/** Where the scored groups of a step come from. */
+/** The source of a step's scored groups. */
 interface Rollouts {
     /**
-     * The groups of a step, of all nodes.
+     * Returns the step's scored groups for all nodes.
      *
-     * @param judges how each node judges, [nodes]
+     * @param judges each node's scorer, [nodes]
      */
     Scored draw(NodeDecisions decisions, List<ScoreWorker> judges, Policies policies);
 
@@ -33,7 +33,7 @@ interface Rollouts {
         return Map.of();
     }
 
-    /** Returns what the logits were divided by, above 0, in a phase with these settings. */
+    /** Returns the temperature, above 0, that divides the logits in a phase with these settings. */
     default double temperature(SamplingSettings settings) {
         return settings.scoringTemperature();
     }

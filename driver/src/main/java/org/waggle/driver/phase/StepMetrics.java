@@ -21,7 +21,7 @@ import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.GradientStage;
 
-/** Numbers of a batch of rollouts, by the field's names. */
+/** Computes the metrics of a batch of rollouts, under their conventional names. */
 public final class StepMetrics {
     /** Prefix of a reward's accuracy on preference pairs. */
     public static final String PAIR_ACCURACY = "pair_accuracy/";
@@ -36,10 +36,10 @@ public final class StepMetrics {
     private StepMetrics() {}
 
     /**
-     * Rewards, lengths and entropy of what was sampled, selected or not; means are over the completions that have a
-     * reward, and {@code reward/dropped} counts those that a channel failed on.
+     * Returns reward, length and entropy metrics of all sampled completions, selected or not. Means cover the
+     * completions that have a reward, and {@code reward/dropped} counts those on which a channel failed.
      *
-     * @return empty for an empty batch; {@code reward/std} is the mean over groups of the population deviation
+     * @return empty for an empty batch; {@code reward/std} is the mean of the groups' population standard deviations
      */
     public static SortedMap<String, Double> of(List<GroupSummary> batch) {
         SortedMap<String, Double> metrics = new TreeMap<>();
@@ -117,9 +117,7 @@ public final class StepMetrics {
         return metrics;
     }
 
-    /**
-     * How often the training problems have been gone through after a step, {@code data/epoch}; empty if they never end.
-     */
+    /** Returns {@code data/epoch}, the passes over the training set after this step; empty for an unbounded task. */
     static SortedMap<String, Double> ofData(Task task, Step step) {
         SortedMap<String, Double> metrics = new TreeMap<>();
         long size = task.size(Split.TRAIN);
@@ -134,7 +132,7 @@ public final class StepMetrics {
         return metrics;
     }
 
-    /** Numbers of each node's own groups, {@code node/NAME/…}; none where there is only one node. */
+    /** Returns the metrics of each node's own groups as {@code node/NAME/…}; empty for a single node. */
     static SortedMap<String, Double> ofNodes(List<String> names, List<GroupSummary> batch) {
         SortedMap<String, Double> metrics = new TreeMap<>();
         for (int node = 0; node < names.size() && names.size() > 1; node++) {
@@ -154,7 +152,7 @@ public final class StepMetrics {
                         metrics.containsKey(name) || RESERVED.matcher(name).matches() ? "logged/" + name : name, mean));
     }
 
-    /** Returns the metrics of what each group's rewards and episodes logged. */
+    /** Aggregates the metrics that the groups' rewards and episodes logged. */
     public static SortedMap<String, Double> ofLogged(List<LoggedMetrics> groups) {
         SortedMap<String, Double> metrics =
                 LoggedMetrics.concat(groups.stream()).means();

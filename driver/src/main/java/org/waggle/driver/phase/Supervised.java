@@ -58,7 +58,7 @@ public record Supervised(
         @Later @Default("recipe") @Doc("Training data of this phase. Evaluators use the recipe's top-level task.")
         Task task)
         implements TextPhase {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Supervised {
         TextPhase.check(steps, batchSize, passes);
     }

@@ -17,15 +17,15 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 
-/** A phase whose steps are one update each, on a batch of texts that the task knows. */
+/** An offline phase: each step is one update on a batch of the task's own completions. */
 public interface TextPhase extends Phase {
-    /** Demonstrations or pairs of one step. */
+    /** Returns the number of examples or preference pairs per step. */
     int batchSize();
 
     /**
-     * Makes training items of the task's texts.
+     * Returns the converter from the task's examples to training items.
      *
-     * @param seed what the problems follow from
+     * @param seed the seed of the task's problems
      */
     ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape);
 

@@ -31,18 +31,14 @@ import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.Prompts;
 
 /**
- * Texts that the task knows, demonstrations or preferences, made into items by the lanes that train on them. The driver
- * makes them too, to count their tokens before the gradient pass: text only, no weights.
+ * Builds batches from the task's demonstrations or preference pairs. Each lane tokenizes its own items. The driver
+ * tokenizes them too, to count tokens before the gradient pass, which needs no model weights.
  */
 final class TextSource implements ExperienceSource {
     private final RunContext context;
     private final IntFunction<ItemMaker> maker;
 
-    /**
-     * A source.
-     *
-     * @param maker how a node's items are made
-     */
+    /** Creates a source that builds each node's items with the {@code maker} for its index. */
     TextSource(RunContext context, IntFunction<ItemMaker> maker) {
         this.context = context;
         this.maker = maker;
@@ -113,7 +109,7 @@ final class TextSource implements ExperienceSource {
                 .toList();
     }
 
-    /** The problems that one lane of a node trains on: places {@code from} to {@code to} of the step's batch. */
+    /** One lane's share of a node's batch: indices {@code from} (inclusive) to {@code to} (exclusive). */
     private record LaneSlice(int step, int node, int from, int to, long firstProblem) implements Serializable {}
 
     private record NodeItems(List<Guarded<Task>> tasks, List<ItemMaker> makers) implements Serializable {

@@ -1,4 +1,4 @@
-/** What a run's phases are: what each samples, needs of a task, and makes of it for the learner. */
+/** The training phase types: their settings, their data requirements, and how they build training batches. */
 @NullMarked
 package org.waggle.driver.phase;
 

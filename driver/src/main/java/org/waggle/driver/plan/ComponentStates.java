@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import org.waggle.common.storage.Json;
 
 /**
- * What the components of a phase keep from step to step.
+ * The state that a phase's components carry between steps.
  *
- * @param numbers of each component that keeps any, under {@link #key}
+ * @param numbers the numeric state of each component that has any, under {@link #key}
  * @param learned the state of each {@link org.waggle.common.spi.LearnedReward}, under {@link #key}
  */
 public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbers, SortedMap<String, byte[]> learned) {
-    /** Nothing is kept. */
+    /** The empty state. */
     public static final ComponentStates NONE = new ComponentStates(Collections.emptySortedMap());
 
     /** Copies the maps. */
@@ -22,7 +22,7 @@ public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbe
         learned = Collections.unmodifiableSortedMap(new TreeMap<>(learned));
     }
 
-    /** Numbers alone. */
+    /** Creates a state without learned rewards. */
     public ComponentStates(SortedMap<String, SortedMap<String, Double>> numbers) {
         this(numbers, Collections.emptySortedMap());
     }
@@ -32,22 +32,22 @@ public record ComponentStates(SortedMap<String, SortedMap<String, Double>> numbe
         return new ComponentStates(numbers, states);
     }
 
-    /** What a component of a node keeps; {@code axis} is its key in the recipe. */
+    /** Returns the numeric state of a node's component; {@code axis} is the component's key in the recipe. */
     public SortedMap<String, Double> of(String axis, int node) {
         return numbers.getOrDefault(key(axis, node), Collections.emptySortedMap());
     }
 
-    /** The name of a component: {@code advantage/0}. */
+    /** Returns the map key of a node's component, such as {@code advantage/0}. */
     public static String key(String axis, int node) {
         return axis + "/" + node;
     }
 
-    /** The numbers, as a manifest has them. */
+    /** Returns the numeric state as JSON for a checkpoint manifest. */
     public JsonNode json() {
         return Json.tree(numbers);
     }
 
-    /** Those of a checkpoint; none where it has none. */
+    /** Parses a checkpoint's numeric state, which is empty if the checkpoint has none. */
     public static ComponentStates parse(JsonNode json) {
         SortedMap<String, SortedMap<String, Double>> numbers = new TreeMap<>();
         json.properties().forEach(component -> {

@@ -8,18 +8,18 @@ import org.waggle.common.arrow.ArrowBatch;
 import org.waggle.common.data.GroupSummary;
 
 /**
- * What one step trains on.
+ * The training batch of one step.
  *
- * @param items training items as Arrow batches, kept by Spark until closed, so that neither an update nor the cleaning
- *     of its shuffle reaches behind them; partition {@code (update · nodes + node) · lanes + lane}
- * @param plan which update trains on what
- * @param batch what the nodes sampled themselves, selected or not; empty where nothing was
- * @param numbers what else is to be reported of how it was made, by name
+ * @param items training items as Arrow batches, persisted until closed so that neither an update nor its shuffle
+ *     cleanup touches upstream stages; partition {@code (update · nodes + node) · lanes + lane}
+ * @param plan the assignment of items to updates and lanes
+ * @param batch the groups that the nodes sampled themselves, selected or not; empty if nothing was sampled
+ * @param numbers additional metrics from building the batch, by name
  * @param temperature divides the logits, as it did when sampling
- * @param fresh whether the run's policies sampled it for this step, if it has samples; false for recorded ones
- * @param states what the components keep for the next step
- * @param valueBiases bias that a new critic gets before the first update, by node; the items assume it already
- * @param source frees what the items were made of
+ * @param fresh whether any rollouts in it were sampled by the run's policies for this step; false for recorded ones
+ * @param states the components' state for the next step
+ * @param valueBiases the bias that a new critic gets before the first update, by node; the items already assume it
+ * @param source releases the upstream data when closed
  */
 public record Experience(
         JavaRDD<ArrowBatch> items,
@@ -32,7 +32,7 @@ public record Experience(
         Map<Integer, Float> valueBiases,
         Source source)
         implements AutoCloseable {
-    /** What the items were made of. */
+    /** A handle to the upstream data from which the items were built. */
     @FunctionalInterface
     public interface Source extends AutoCloseable {
         @Override

@@ -7,18 +7,18 @@ import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 
 /**
- * All steps of a recipe in order; a function of the recipe and its row counts, so that a resumed run goes on where it
- * was.
+ * All steps of a recipe, in order. They depend only on the recipe and its row counts, so a resumed run continues where
+ * it stopped.
  */
 public final class Schedule {
     private final List<Step> steps = new ArrayList<>();
 
-    /** The steps of a recipe, without regard to the ends of passes. */
+    /** Builds a recipe's schedule without row counts, ignoring the boundaries of passes over the data. */
     public Schedule(Recipe recipe) {
         this(recipe, Lengths.NONE);
     }
 
-    /** The steps of a run. A phase whose batches follow its passes starts a new one. */
+    /** Builds a run's schedule. A phase that aligns its batches with passes over the data starts a new pass. */
     public Schedule(Recipe recipe, Lengths lengths) {
         long ofRecipe = 0;
         for (PhaseRecipe phase : lengths.resolve(recipe).phases()) {
@@ -44,17 +44,17 @@ public final class Schedule {
                 .toList();
     }
 
-    /** The steps that follow a number of finished ones, up to a last one. */
+    /** Returns steps {@code finished + 1} through {@code last}, inclusive. */
     public List<Step> between(int finished, int last) {
         return List.copyOf(steps.subList(finished, last));
     }
 
-    /** The steps that follow a number of finished ones. */
+    /** Returns all steps after the first {@code finished}. */
     public List<Step> after(int finished) {
         return between(finished, steps.size());
     }
 
-    /** The step with a number, from 1. */
+    /** Returns the step with the given one-based number. */
     public Step at(int number) {
         return steps.get(number - 1);
     }

@@ -7,10 +7,9 @@ import org.waggle.common.recipe.PhaseRecipe;
 /**
  * One step of a run.
  *
- * @param number counted over all phases, from 1
- * @param phase what it belongs to
- * @param inPhase counted within the phase, from 1
- * @param firstProblem index of the first training problem that it takes; steps take consecutive problems
+ * @param number the one-based step number across all phases
+ * @param inPhase the one-based step number within the phase
+ * @param firstProblem the index of its first training problem; steps take consecutive problems
  * @param passes how the phase divides its data into batches
  */
 public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem, Passes passes) {
@@ -39,7 +38,7 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
         return !phase.evaluateEvery().equals(Interval.NEVER) && isDue(phase.evaluateEvery(), inPhase);
     }
 
-    /** Returns whether a checkpoint is due after it. A number of steps counts over all phases. */
+    /** Returns whether a checkpoint is due after this step. An interval given in steps counts across all phases. */
     public boolean isSaved(Interval every) {
         return isDue(every, every.isFraction() ? inPhase : number);
     }
@@ -59,7 +58,7 @@ public record Step(int number, PhaseRecipe phase, int inPhase, long firstProblem
         return new Step(number + 1, phase, inPhase + 1, nextProblem(), passes);
     }
 
-    /** Planned number, from 0, of an update of this step among the updates of the phase; what schedules go by. */
+    /** Returns an update's planned zero-based index within the phase, which drives the learning rate schedule. */
     public long plannedUpdate(int update) {
         return (long) (inPhase - 1) * phase.updatesPerStep() + update;
     }

@@ -17,12 +17,12 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 
 /**
- * Who trains on what: every picked item's update and lane, and what each update divides by. Made by the driver from
- * summaries, so that it is known before the gradient pass and can be written down with the samples.
+ * Assigns each selected item to updates and lanes, and holds the totals that normalize each update's loss. The driver
+ * builds it from summaries, so it is known before the gradient pass and can be stored with the rollouts.
  *
  * @param nodes number of nodes
- * @param places the places of each group's items
- * @param totals for each update and node, {@code update · nodes + node}
+ * @param places the assignments of each group's items
+ * @param totals one entry per update and node, at index {@code update · nodes + node}
  */
 public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<BatchTotals> totals)
         implements Serializable {
@@ -38,13 +38,13 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
     public record Place(Pick pick, int update, int epoch, int miniBatch, int lane) implements Serializable {}
 
     /**
-     * How a batch is cut.
+     * The settings for splitting a batch into updates and lanes.
      *
-     * @param epochs passes
-     * @param miniBatches updates of a pass
+     * @param epochs passes over the batch
+     * @param miniBatches updates per pass
      * @param nodes number of nodes
-     * @param lanes lanes of a node
-     * @param maxTokens largest completion length
+     * @param lanes lanes per node
+     * @param maxTokens maximum completion length
      */
     public record Cut(int epochs, int miniBatches, int nodes, int lanes, int maxTokens) {
         int updates() {
@@ -53,11 +53,10 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
     }
 
     /**
-     * Deals picks to updates and lanes. In each pass whole groups are dealt to the mini-batches in a seeded order,
-     * evenly by groups; within an update and a node, groups go to the lane with the fewest tokens so far, long ones
-     * first.
+     * Assigns picks to updates and lanes. Each epoch shuffles whole groups and splits them evenly into mini-batches.
+     * Within an update and node, groups go longest first to the lane with the fewest tokens so far.
      *
-     * @param seed seed of the step
+     * @param seed the step's shuffle seed
      */
     public static TrainingPlan of(List<Pick> picks, List<GroupSummary> batch, Cut cut, Seed seed) {
         Map<GroupId, List<Pick>> groups = new TreeMap<>();
@@ -73,10 +72,9 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
     }
 
     /**
-     * The same plan with other numbers of tokens that count. An update of a node in which none does has nothing to
-     * train on.
+     * Returns a copy with new counts of the tokens in the loss. A node has no work in an update where its count is 0.
      *
-     * @param tokens for each update and node
+     * @param tokens one count per update and node
      */
     public TrainingPlan withTokens(long[] tokens) {
         List<BatchTotals> counted = IntStream.range(0, tokens.length)
@@ -96,7 +94,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
         return totals.size() / nodes;
     }
 
-    /** Sums over what an update of each node trains on, [nodes]. */
+    /** Returns each node's item, sequence and token totals for an update, [nodes]. */
     public List<BatchTotals> totals(int update) {
         return totals.subList(update * nodes, (update + 1) * nodes);
     }
@@ -106,12 +104,12 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
         return totals(update).stream().anyMatch(total -> total.items() > 0);
     }
 
-    /** Which one, from 1, an update is among those that have something to train on: the others aren't made. */
+    /** Returns an update's one-based position among the non-empty updates. Empty ones are skipped. */
     public int ordinal(int update) {
         return (int) IntStream.rangeClosed(0, update).filter(this::hasWork).count();
     }
 
-    /** The updates of a step that train on a sample, from 0. */
+    /** Returns the zero-based indices of the step's updates that train on a completion. */
     public List<Integer> updatesOf(GroupId group, int sample) {
         return places.getOrDefault(group, List.of()).stream()
                 .filter(place -> IntStream.of(place.pick().samples()).anyMatch(s -> s == sample))
@@ -180,7 +178,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
             return groups.getOrDefault(id, List.of());
         }
 
-        /** What training on a group costs: tokens that don't count in the loss are computed too. */
+        /** Returns a group's training cost in tokens, including masked tokens, which are computed too. */
         private long cost(GroupId id) {
             return picks(id).stream()
                     .mapToLong(pick -> sum(pick, SampleSummary::tokens))

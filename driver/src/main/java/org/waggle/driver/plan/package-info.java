@@ -1,4 +1,4 @@
-/** What a run will do: its steps, and who trains on what within one. */
+/** Plans a run's steps, and the assignment of each step's items to updates and lanes. */
 @NullMarked
 package org.waggle.driver.plan;
 

@@ -11,7 +11,7 @@ import org.apache.hadoop.util.ShutdownHookManager;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
-/** A bar in the last line of a terminal, whose time left counts down between steps. */
+/** A progress bar on the terminal's last line. Its time estimate counts down between steps. */
 final class BarDisplay extends ProgressDisplay {
     private static final int REFRESH_MILLIS = 500;
     private static final int INTERRUPTED = 130;
@@ -36,7 +36,8 @@ final class BarDisplay extends ProgressDisplay {
                 .setConsumer(line)
                 .setRenderer(this::render)
                 .build();
-        // The first drawing asks the terminal for its width, which puts Ctrl-C back to what ends a process on the spot.
+        // The first refresh queries the terminal width, which resets Ctrl-C to kill the process
+        // at once, so the handler is registered afterwards.
         bar.refresh();
         Signals.register("INT", () -> System.exit(INTERRUPTED));
     }
@@ -55,7 +56,7 @@ final class BarDisplay extends ProgressDisplay {
         bar.refresh();
     }
 
-    /** One call, so that the thread that redraws the bar can't come between; the escape clears the bar's line. */
+    /** Clears the bar's line and prints the text in a single write, so that the redraw thread cannot interleave. */
     @Override
     public void say(String text) {
         out.print("\r\033[K" + text + System.lineSeparator());

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.function.BooleanSupplier;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 
-/** The line of a terminal that a bar is drawn in, until the process is on its way out: others have the last word. */
+/** Draws the progress bar's line, but stops at JVM shutdown so that it cannot overwrite the final messages. */
 final class BarLine extends ConsoleProgressBarConsumer {
     private final BooleanSupplier leaving;
 
@@ -20,11 +20,14 @@ final class BarLine extends ConsoleProgressBarConsumer {
         }
     }
 
-    /** Left to {@link #end}: a bar that is closed before its first tick doesn't come here. */
+    /**
+     * Does nothing. {@link #end} finishes the line instead, because a bar closed before its first tick never calls
+     * this.
+     */
     @Override
     public void close() {}
 
-    /** Ends the line, so that what follows has one of its own. */
+    /** Ends the line, so that later output starts on a new one. */
     void end() {
         if (!leaving.getAsBoolean()) {
             super.close();

@@ -11,15 +11,15 @@ import org.waggle.driver.metrics.Outcome;
 import org.waggle.executor.evaluator.Drift;
 
 /**
- * What a person reads when a run has ended.
+ * The summary printed at the end of a run.
  *
- * @param name name of the run
- * @param run the run folder, as the person would type it
+ * @param name the run's name
+ * @param run the run folder, as the user would type it
  * @param checkpoint the folder of the run's resulting model
- * @param lines metrics of the run, in order
+ * @param lines the run's metrics, in order
  * @param training names of the phases that are meant to make updates
- * @param effort what this process did
- * @param question what to try the model on, as generate takes it on a command line
+ * @param effort the steps and time of this process
+ * @param question an example prompt, as command-line arguments for {@code generate}; empty for a reward model
  */
 public record ClosingSummary(
         String name,
@@ -30,14 +30,14 @@ public record ClosingSummary(
         Effort effort,
         String question) {
     /**
-     * What this process did of a run that another may have begun.
+     * This process's share of a run, which may have been resumed.
      *
-     * @param steps steps that it made; 0 if the run was finished before
+     * @param steps the steps it ran; 0 if the run had already finished
      * @param took its wall time
      */
     public record Effort(int steps, Duration took) {}
 
-    /** Several lines, each with its line break: what was reached, where things lie, what to try next. */
+    /** Returns the results, output paths and suggested next commands, as newline-terminated lines. */
     public String text() {
         return """
                 %s

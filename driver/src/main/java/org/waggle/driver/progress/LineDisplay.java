@@ -3,7 +3,7 @@ package org.waggle.driver.progress;
 import java.io.PrintStream;
 import java.time.InstantSource;
 
-/** One plain line a step. */
+/** Prints one plain line per step. */
 final class LineDisplay extends ProgressDisplay {
     private final PrintStream out;
 

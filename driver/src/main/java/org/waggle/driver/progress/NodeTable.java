@@ -10,15 +10,15 @@ import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.metrics.Outcome;
 
 /**
- * The nodes of a swarm beside each other, and their mean: held-out score before and after, and the mean reward over the
- * last steps, of what each drew itself and of all that it trained on.
+ * A table of a swarm's nodes and their mean. It shows the held-out score before and after training, and the recent mean
+ * reward of each node's own rollouts and of all that it trained on.
  *
- * @param lines metrics of the run, in order
+ * @param lines the run's metrics, in order
  */
 record NodeTable(List<MetricsLine> lines) {
     private static final int LAST = 10;
 
-    /** The table, each line with its line break; empty for a run of one node. */
+    /** Returns the table as newline-terminated lines; empty for a single-node run. */
     String text() {
         Map<String, List<MetricsLine>> nodes = new LinkedHashMap<>();
         lines.stream()

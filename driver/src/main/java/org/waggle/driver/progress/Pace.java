@@ -14,7 +14,9 @@ final class Pace {
     private int step;
 
     /**
-     * @param step steps that were done before; 0 for a new run
+     * Starts timing.
+     *
+     * @param step the number of steps already finished; 0 for a new run
      * @param now when the next step begins
      */
     Pace(int step, Instant now) {
@@ -22,7 +24,7 @@ final class Pace {
         ends.add(now);
     }
 
-    /** Notes the end of a step; a second line of the same step, of another node, changes nothing. */
+    /** Records the end of a step. Further calls for the same step, from other nodes, are ignored. */
     void ended(int step, Instant now) {
         if (step > this.step) {
             this.step = step;
@@ -33,7 +35,7 @@ final class Pace {
         }
     }
 
-    /** Time until {@code totalSteps} steps are done if they take as long as the latest ones; empty before the first. */
+    /** Returns the time to reach {@code totalSteps} at the recent pace; empty until a step has been timed. */
     Optional<Duration> left(int totalSteps) {
         int steps = ends.size() - 1;
         return steps == 0

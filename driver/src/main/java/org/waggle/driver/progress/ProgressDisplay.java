@@ -10,17 +10,18 @@ import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 
-/** Shows how far a run is, after every step; a bar on a terminal, a plain line a step elsewhere. */
+/** Shows a run's progress after every step: as a bar on a terminal, and otherwise as one line per step. */
 public abstract sealed class ProgressDisplay implements AutoCloseable permits BarDisplay, LineDisplay {
     /** Where the output goes. */
     public enum Surface {
-        /** A terminal whose line can be drawn anew. */
+        /** A terminal that can redraw a line. */
         TERMINAL,
-        /** A file, a pipe or a terminal without such powers. */
+        /** A file, a pipe or a dumb terminal. */
         LOG;
 
         /**
-         * What the standard output of this process is; the JDKs that Spark runs on have a console only on a terminal.
+         * Detects whether standard output is a terminal. On the JDKs that Spark supports, only a terminal has a
+         * console.
          */
         @SuppressWarnings("SystemConsoleNull")
         public static Surface detected() {
@@ -51,7 +52,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
      */
     public record Progress(int doneSteps, int totalSteps) {}
 
-    /** A display on that surface; {@link #close} it when the run ends, also when it fails. */
+    /** Creates the display for an output type. The caller must {@link #close} it, even if the run fails. */
     public static ProgressDisplay on(Surface surface, PrintStream out, Progress progress, InstantSource clock) {
         return switch (surface) {
             case TERMINAL -> new BarDisplay(out, progress, clock);
@@ -81,7 +82,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         });
     }
 
-    /** Nobody should find out after a night what a first run takes. */
+    /** Returns an early warning that the run will take long, with settings for a shorter one. */
     private static String isLong(MetricsLine line, Duration left) {
         String phase = "phases." + line.phase();
         String shorter = line.number("completions/count").orElse(0) > 0
@@ -91,7 +92,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
                 .formatted(NumberText.duration(left), shorter.formatted(phase));
     }
 
-    /** Prints a line of text, such as a hint, without damage to the bar. */
+    /** Prints a line of text, such as a hint, without garbling the bar. */
     public abstract void say(String text);
 
     abstract void draw(StepView view);

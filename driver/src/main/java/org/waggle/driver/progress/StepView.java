@@ -10,13 +10,13 @@ import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 
 /**
- * What a person sees of a run after a step.
+ * The progress information shown after a step.
  *
  * @param line the step's metrics
  * @param totalSteps steps of the whole run
- * @param accuracy the latest held-out score, of this step or an earlier one; empty before the first
+ * @param accuracy the latest held-out score, from this step or an earlier one; empty before the first evaluation
  * @param validated the latest line of this phase with a validation loss
- * @param left estimated time to the end; empty before it can be told
+ * @param left the estimated time remaining; empty until there is an estimate
  */
 record StepView(
         MetricsLine line,
@@ -35,10 +35,9 @@ record StepView(
     }
 
     /**
-     * One line for a terminal, with a bar that takes the space that is left; the rear is cut if the terminal is too
-     * narrow.
+     * Returns a terminal line whose bar takes the spare width. The line is truncated if the terminal is too narrow.
      *
-     * @param width columns of the terminal
+     * @param width the terminal's width in columns
      */
     String bar(int width) {
         String front = line.phase() + " ";
@@ -48,7 +47,7 @@ record StepView(
         return all.length() > width ? all.substring(0, width) : all + " ".repeat(width - all.length());
     }
 
-    /** The same view some time later: less time is left. */
+    /** Returns this view with the elapsed time subtracted from the time remaining. */
     StepView after(Duration passed) {
         return new StepView(line, totalSteps, accuracy, validated, left.map(time -> later(time, passed)));
     }

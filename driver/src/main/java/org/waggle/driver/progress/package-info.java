@@ -1,4 +1,4 @@
-/** What a person watches while a run goes on, and what they read when it has ended. */
+/** A run's progress display and closing summary. */
 @NullMarked
 package org.waggle.driver.progress;
 

@@ -17,9 +17,9 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 
-/** A row of the table of samples, as the group that it was drawn in, with this completion alone. */
+/** Converts a row of the rollouts table to a group with that one completion. */
 record RecordedRow(Row row) {
-    /** The group by another name. */
+    /** Returns the row as a group with the given id. */
     ScoredGroup group(GroupId id) {
         Group group = new Group(
                 id,

@@ -25,12 +25,12 @@ import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 
 /**
- * Completions that a phase trains on as they were drawn, with their tokens, probabilities and rewards: a table like
- * that of the samples, with the place of each group.
+ * Recorded completions for a phase to replay, with their original tokens, log-probabilities and rewards. They are
+ * stored like the rollouts table, with an added group index.
  *
- * @param folder where it lies, a folder of Parquet files
+ * @param folder the folder of their Parquet files
  * @param groups number of groups, at least 1
- * @param temperature that all completions were drawn at
+ * @param temperature the sampling temperature shared by all completions; 1 for greedy decoding
  */
 public record RecordedSamples(String folder, long groups, double temperature) implements Serializable {
     static final String PLACE = "place";
@@ -42,7 +42,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
     private static final String TEXT = "completion";
     private static final String TEMPERATURE = "temperature";
 
-    /** Complains about rows that lack what the table of samples has; empty if all is there. */
+    /** Returns an error message if the rows lack columns of the rollouts table, and otherwise an empty string. */
     public static String objection(Dataset<Row> rows) {
         List<String> given = Arrays.asList(rows.columns());
         List<String> missing = Stream.concat(RolloutTable.columns().stream(), Stream.of("step"))
@@ -55,12 +55,12 @@ public record RecordedSamples(String folder, long groups, double temperature) im
     }
 
     /**
-     * Those of a query, read once.
+     * Saves a query's completions once, and opens the saved copy.
      *
-     * @param rows what it gives
-     * @param folder where they are kept; taken as it is if they are there
-     * @param model who is to learn from them
-     * @throws RunException if there are none, or the model can't
+     * @param rows the query's result
+     * @param folder where to save them; an existing complete copy is reused
+     * @param model the model to train on them
+     * @throws RunException if there are none, or the model cannot train on them
      */
     public static RecordedSamples of(Dataset<Row> rows, Path folder, ModelSpec model) {
         if (!objection(rows).isEmpty()) {
@@ -84,14 +84,14 @@ public record RecordedSamples(String folder, long groups, double temperature) im
         return new RecordedSamples(folder.toString(), groups, temperature(kept));
     }
 
-    /** Numbers the groups in the order of their names, and the samples of each from 0. */
+    /** Numbers the groups from 0 in order of run and group id, and renumbers each group's samples from 0. */
     private static Dataset<Row> numbered(Dataset<Row> rows) {
         Dataset<Row> places = rows.select(RUN, GROUP)
                 .distinct()
                 .withColumn(
                         PLACE,
                         row_number()
-                                // One partition is enough, as it holds only the names of groups.
+                                // One partition is enough, as it holds only group ids.
                                 .over(Window.orderBy(RUN, GROUP))
                                 .cast("bigint")
                                 .minus(lit(1)));
@@ -117,7 +117,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
         return all.get(0) == 0 ? 1 : all.get(0);
     }
 
-    /** Tokens must be those of the model's tokenizer, and as many as it takes. */
+    /** Checks that the sequences come from the model's tokenizer and fit its context length. */
     private static void requireFits(Dataset<Row> kept, ModelSpec model) {
         int positions = model.shape().maxPositions();
         long longer = kept.where(
@@ -129,7 +129,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
                             + " %s (add WHERE size(prompt_tokens) + size(completion_tokens) <= %d)",
                     longer, positions, model.name(), positions);
         }
-        // The longest completion of each run: a short one may read alike in two tokenizers.
+        // Check each run's longest completion: two tokenizers may decode a short one identically.
         kept.groupBy(RUN)
                 .agg(max_by(struct(TEXT, TOKENS), size(col(TOKENS))))
                 .collectAsList()

@@ -21,18 +21,14 @@ import org.waggle.driver.stage.ScoreStage;
 import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.executor.task.Epochs;
 
-/**
- * Takes the groups of a step from what was recorded, in place of rollout and score.
- *
- * @param samples all there are
- */
+/** Loads a step's groups from recorded completions, replacing the rollout and scoring stages. */
 public record RecordedStage(RunContext context, RecordedSamples samples) {
     /**
-     * The groups of a step, kept by Spark until closed; gone through again and again, each time in another order.
+     * Returns a step's groups, persisted until closed. The recorded groups repeat, reshuffled for each epoch.
      *
-     * @param step global step, which names them
-     * @param first index of the first
-     * @param count how many
+     * @param step the global step, used in the group ids
+     * @param first the index of the first group, counted across epochs
+     * @param count the number of groups
      */
     public Scored run(int step, long first, int count) {
         Epochs order = new Epochs(samples.groups(), context.seed().at("recorded"));
@@ -65,7 +61,7 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
         return new Scored(groups, ScoreStage.summaries(groups), List.of(), () -> {});
     }
 
-    /** Groups of a single completion each, put together. */
+    /** Merges single-completion groups into whole groups. */
     private static ArrowBatch whole(List<ScoredGroup> parts) {
         parts.sort(Comparator.comparingInt(
                 part -> part.group().completions().get(0).sample()));

@@ -6,11 +6,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 
-/**
- * What a phase has in place of problems when it trains on completions that exist.
- *
- * @param samples the completions
- */
+/** The placeholder task of a phase that replays recorded completions. It has a size but provides no problems. */
 public record RecordedTask(RecordedSamples samples) implements Task {
     @Override
     public long size(Split split) {

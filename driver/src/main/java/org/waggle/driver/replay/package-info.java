@@ -1,3 +1,3 @@
-/** Completions that were sampled before, trained on again. */
+/** Replays recorded rollouts for training. */
 @org.jspecify.annotations.NullMarked
 package org.waggle.driver.replay;

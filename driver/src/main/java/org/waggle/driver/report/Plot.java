@@ -9,13 +9,12 @@ import org.waggle.driver.chart.Series;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
- * Which metrics make a chart.
+ * The definition of a chart of metrics.
  *
- * @param title title of the chart
- * @param unit label of its vertical axis, with the unit
- * @param range what that axis covers
- * @param scale metrics are multiplied by it to be in the unit
- * @param labels label in the legend by name of the metric; metrics that a run doesn't have are left out
+ * @param unit the y-axis label, including the unit
+ * @param range the y-axis range
+ * @param scale the factor that converts metrics to the unit
+ * @param labels legend labels by metric name; metrics that the run lacks are omitted
  */
 record Plot(String title, String unit, Chart.Range range, double scale, Map<String, String> labels) {
     /** The chart, with one line for each metric and node; empty if the run has none of the metrics. */

@@ -18,7 +18,7 @@ import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.executor.evaluator.Drift;
 
-/** The charts of a report, in the order a person looks at them. */
+/** The charts of a report, in reading order. */
 final class Plots {
     private static final double GIBIBYTE = 1L << 30;
     private static final double KIBIBYTE = 1 << 10;
@@ -32,7 +32,7 @@ final class Plots {
     /** Validation is drawn in the charts of its phase's training metrics. */
     private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|rewards|logps|labels)/.*)");
 
-    /** Not in every step, so not drawn; what is left is what every step pays. */
+    /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */
     private static final List<String> BESIDE = List.of("evaluate", "checkpoint");
 
     private final Run run;
@@ -188,7 +188,7 @@ final class Plots {
                         Map.of("driver/result_bytes", "results")));
     }
 
-    /** Where the seconds of a step went; what the stages don't account for is the driver's and Spark's own. */
+    /** Returns a chart of step time by stage. The remainder, "other", is driver and Spark overhead. */
     private Optional<Chart> stages(String node) {
         List<MetricsLine> lines = run.with(node, "time/step");
         if (lines.isEmpty()) {
@@ -209,7 +209,7 @@ final class Plots {
         return Math.max(0, line.number("time/step").orElse(0) - stages);
     }
 
-    /** The mean, and the channels if there are several. */
+    /** Returns legend labels for the mean reward, and for each channel if there are several. */
     private Map<String, String> rewards() {
         Map<String, String> labels = ordered("reward/mean", "mean");
         List<String> channels = run.metrics("reward/").stream()
@@ -226,7 +226,7 @@ final class Plots {
                 "episodes/turns", "turns", "episodes/tool_calls", "tool calls", "episodes/tool_errors", "tool errors");
     }
 
-    /** By their reason. */
+    /** Returns legend labels for rejected external groups, one per reason. */
     private Map<String, String> refused() {
         Map<String, String> labels = new LinkedHashMap<>();
         run.metrics(REFUSED).forEach(name -> labels.put(name, name.substring(REFUSED.length())));

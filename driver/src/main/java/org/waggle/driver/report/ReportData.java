@@ -10,9 +10,9 @@ import org.waggle.driver.metrics.MetricsLine;
  * @param name name of the run
  * @param recipe the resolved recipe as YAML, without secrets
  * @param placement which executors the stages ran on; empty if unknown
- * @param checkpoint folder of the checkpoint that stands for the run; empty if there is none
+ * @param checkpoint the folder of the run's resulting checkpoint; empty if there is none
  * @param lines metrics in the order they were written
- * @param previews by rising step; runs of earlier releases have none
+ * @param previews sorted by step; runs from earlier releases have none
  * @param group a training group, if the run has rollouts
  */
 public record ReportData(

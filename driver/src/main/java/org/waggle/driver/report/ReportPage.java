@@ -14,7 +14,7 @@ import org.waggle.driver.metrics.Outcome;
 public final class ReportPage {
     private ReportPage() {}
 
-    /** The whole page; everything that comes from the run is escaped. */
+    /** Returns the whole page, with all text from the run escaped. */
     public static String html(ReportData data) {
         Run run = new Run(data.lines());
         ChartSections charts = new ChartSections(run.byNode());

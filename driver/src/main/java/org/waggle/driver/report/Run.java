@@ -7,33 +7,33 @@ import java.util.stream.Collectors;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** The lines of a run, by what plots ask for. */
+/** A run's metrics lines, with the queries that charts need. */
 record Run(List<MetricsLine> lines) {
     /** Names of the policies, in the order of their first lines. */
     List<String> nodes() {
         return lines.stream().map(MetricsLine::node).distinct().toList();
     }
 
-    /** The same run with lines for each of its nodes. */
+    /** Returns this run with separate lines for each node. */
     Run byNode() {
         return new Run(lines.stream().flatMap(line -> line.byNode().stream()).toList());
     }
 
-    /** The lines of a node that have a number of that name. */
+    /** Returns the lines of a node that contain the metric. */
     List<MetricsLine> with(String node, String metric) {
         return lines.stream()
                 .filter(line -> line.node().equals(node) && line.number(metric).isPresent())
                 .toList();
     }
 
-    /** A number of each line; 0 where it is absent. */
+    /** Returns the metric's scaled value in each line, or 0 where it is absent. */
     static double[] values(List<MetricsLine> lines, String metric, double scale) {
         return lines.stream()
                 .mapToDouble(line -> scale * line.number(metric).orElse(0))
                 .toArray();
     }
 
-    /** Names of the metrics that begin so, sorted. */
+    /** Returns the metric names that start with the prefix, sorted. */
     List<String> metrics(String prefix) {
         return lines.stream()
                 .flatMap(line -> line.numbers().keySet().stream())
@@ -61,7 +61,7 @@ record Run(List<MetricsLine> lines) {
                         && !line.number(prefix + "/mean-score").equals(line.number(prefix + "/pass@1")));
     }
 
-    /** Where each phase begins: halfway between the last step before it and its first. */
+    /** Returns a mark at the start of each phase, half a step before its first step. */
     List<Chart.Mark> phases() {
         List<Chart.Mark> marks = new ArrayList<>();
         String phase = "";
@@ -74,7 +74,7 @@ record Run(List<MetricsLine> lines) {
         return marks;
     }
 
-    /** Seconds of all steps together; of several nodes the longest of each step. */
+    /** Returns the total time of all steps, counting the slowest node of each step. */
     double seconds() {
         return lines.stream()
                 .collect(Collectors.toMap(

@@ -31,8 +31,8 @@ import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.model.RewardModels;
 
 /**
- * Runs arms of a comparison, each in a folder of its own, and goes on with those that were begun before. Arms that
- * begin with the same phases share one run of them and branch off from its checkpoint.
+ * Runs or resumes the arms of a comparison, each in its own folder. Arms that start with the same phases share one run
+ * of those phases and branch from its checkpoint.
  */
 public final class ArmRuns implements ArmRunner {
     private static final String COUNT = "completions/count";
@@ -48,23 +48,23 @@ public final class ArmRuns implements ArmRunner {
     private final Storage storage;
     private boolean arePrepared;
 
-    /** What an arm's recipe is with a seed. */
+    /** Supplies the recipe for each arm and seed. */
     public interface Arms {
-        /** The recipe of an arm. */
+        /** Returns an arm's recipe with the given seed. */
         Recipe recipe(Arm arm, long seed);
 
-        /** The recipes of all arms, with each of their seeds. */
+        /** Returns the recipes of all arms and seeds. */
         Collection<Recipe> recipes();
 
-        /** The recipe that a run began with. */
+        /** Returns the recipe stored in a run's folder. */
         Recipe stored(RunFolder run);
     }
 
     /**
-     * Runs arms below a folder.
+     * The parent folder of the arms' runs, and the metrics to collect from them.
      *
-     * @param metric name of the metric in a line
-     * @param columns names of other numbers in lines
+     * @param metric name of the metric to compare
+     * @param columns names of further metrics to report
      */
     public record Target(Path root, String metric, List<String> columns) {
         /** Copies the list. */
@@ -76,7 +76,7 @@ public final class ArmRuns implements ArmRunner {
     private final String metric;
     private final List<String> columns;
 
-    /** A runner of arms. */
+    /** Creates a runner that stores its runs under the target's root. */
     public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, Screen screen) {
         this.spark = spark;
         this.root = target.root();
@@ -117,7 +117,7 @@ public final class ArmRuns implements ArmRunner {
                 columns.stream().map(name -> ArmResult.column(lines, name)).toList());
     }
 
-    /** A file that only the last arm needs is checked before the first one trains. */
+    /** Prepares all arms once, so that a file only the last arm needs is checked before the first trains. */
     private void prepareArms() {
         if (!arePrepared) {
             arms.recipes().forEach(new ClusterResources(spark)::prepare);
@@ -125,9 +125,9 @@ public final class ArmRuns implements ArmRunner {
         }
     }
 
-    /** Results of another recipe must not pass for this one's. */
+    /** Rejects a folder that holds the results of a different recipe. */
     private void requireSame(Recipe recipe, RunFolder folder) {
-        // Read and written again, as an earlier release wrote fewer keys.
+        // Re-serialize the stored recipe, because earlier releases wrote fewer keys.
         if (!StateReplicas.equalOtherwise(writer.write(arms.stored(folder)), writer.write(recipe))) {
             throw RunException.input(
                     "Cannot resume %s: its recipe differs from the arm's (remove that folder, or choose another --run)",
@@ -142,8 +142,8 @@ public final class ArmRuns implements ArmRunner {
     }
 
     /**
-     * Begins a run where the phases ended that it shares; the recipe is written last, so a half copy is no run. The
-     * mark of a half copy says that it is ours to delete.
+     * Creates a run that starts after its shared phases. The recipe is written last, so a partial copy is never taken
+     * for a run. A marker file identifies a partial copy as safe to delete.
      */
     private void branch(Recipe recipe, RunFolder folder) {
         Path mark = new Path(folder.root(), HALF);
@@ -174,7 +174,7 @@ public final class ArmRuns implements ArmRunner {
         storage.delete(mark);
     }
 
-    /** Copies what a run has made, and of its checkpoints those that are needed to go on. */
+    /** Copies a run's output, but only the checkpoints needed to continue from it. */
     private void copyRun(Recipe recipe, RunFolder from, RunFolder to) {
         Set<String> own = Stream.of(from.recipe(), from.lease(), from.placement(), from.report(), from.checkpoints())
                 .map(Path::getName)
@@ -189,7 +189,7 @@ public final class ArmRuns implements ArmRunner {
         steps.forEach(step -> copy(store.folder(step), to.checkpoints()));
     }
 
-    /** Copies a file, or a folder with all that is in it, into a folder. */
+    /** Copies a file or folder recursively into {@code folder}. */
     private void copy(Path from, Path folder) {
         try {
             storage.makeFolder(folder);

@@ -89,19 +89,19 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         return new String(storage.read(path), StandardCharsets.UTF_8);
     }
 
-    /** Returns it for use on executors, after sending them its files. */
+    /** Sends the environment's files to the executors and returns a spec for use there. */
     public EnvironmentSpec preparedOn(JavaSparkContext spark) {
         Map<String, PythonCode> code = run.map(folder -> new StoredCode(storage, folder).read(recipe))
                 .orElseGet(() -> StoredCode.originals(recipe));
         return new EnvironmentSpec(new ClusterResources(spark, code).prepare(recipe), run, storage);
     }
 
-    /** Returns it bound to its code and tables, ready to run while {@code spark} is open. */
+    /** Returns a runner bound to the environment's code and tables, valid while {@code spark} is open. */
     public EpisodeRunner runner(LazySpark spark) {
         return runner(spark.withTables(recipe.environment(), run));
     }
 
-    /** As above, for the environment with its tables already bound. Its Python code travels with it. */
+    /** Returns a runner for an environment whose tables are already bound. The runner carries the Python code. */
     public EpisodeRunner runner(Environment withTables) {
         Object bound = Components.replace(
                 withTables,

@@ -37,8 +37,8 @@ public final class Evaluation {
     private Evaluation() {}
 
     /**
-     * The recipe of a run, whose rewards ask the judges that it has trained. Evaluators of a judge that isn't trained
-     * yet are left out.
+     * Returns a run's recipe with its rewards bound to the reward models and LLM judges that the run trained.
+     * Evaluators that need a model not yet trained are omitted.
      *
      * @param store the run's checkpoints
      */
@@ -48,7 +48,7 @@ public final class Evaluation {
         return parts.get(parts.size() - 1).measured(resolved);
     }
 
-    /** As {@link #run}, of the model that a recipe begins with. */
+    /** Like {@link #run}, for the recipe's initial model. */
     public static SortedMap<String, Measurement> ofBeginning(
             JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
         Storage storage = new Storage(spark.hadoopConfiguration());
@@ -58,12 +58,11 @@ public final class Evaluation {
     }
 
     /**
-     * EVALUATOR/METRIC → measurement.
+     * Evaluates a model and returns the measurements, keyed by {@code EVALUATOR/METRIC}.
      *
-     * @param data folder where a run with the recipe's task keeps its problems; without a snapshot there the task's
-     *     files are read
-     * @param run the run whose stored reward functions are called; without one their files are read
-     * @param step keys the draws; that of a checkpoint gives what the run measured there
+     * @param data a run's dataset folder for the recipe's task; if it has no snapshot, the task's files are read
+     * @param run the run whose stored reward functions are called; if empty, their original files are read
+     * @param step seeds the sampling; a checkpoint's step reproduces the run's evaluation at that step
      */
     public static SortedMap<String, Measurement> run(
             JavaSparkContext spark, Recipe given, Model model, Optional<Path> data, Optional<RunFolder> run, int step) {
@@ -71,14 +70,14 @@ public final class Evaluation {
     }
 
     /**
-     * What is evaluated.
+     * The model to evaluate.
      *
-     * @param step keys the draws
-     * @param loss the validation loss that is computed besides the evaluators
+     * @param step seeds the sampling
+     * @param loss the validation loss to compute in addition to the evaluators
      */
     public record Subject(Model model, int step, Optional<ModelLoss> loss) {}
 
-    /** As the other {@code run}, with the metrics of validation. */
+    /** Like the other {@code run}, but adds validation metrics if the subject has a loss. */
     public static SortedMap<String, Measurement> run(
             JavaSparkContext spark,
             Recipe given,

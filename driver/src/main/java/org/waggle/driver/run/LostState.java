@@ -7,11 +7,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.progress.Shell;
 
-/**
- * Recognises that Spark lost state for good: blocks whose every holder is gone, or shuffles that can't be made again.
- */
+/** Detects that Spark has lost state permanently: all replicas of a block, or a shuffle that cannot be recomputed. */
 final class LostState {
-    /** Parts of Spark's messages; what has a condition's name keeps it from version to version. */
+    /** Substrings of Spark's error messages. Error condition names are stable across Spark versions. */
     private static final List<String> SIGNS = List.of(
             "CHECKPOINT_RDD_BLOCK_ID_NOT_FOUND",
             // The same failure in Spark 3.5, which has no name for it.
@@ -26,7 +24,7 @@ final class LostState {
 
     private LostState() {}
 
-    /** A failure that has a sign, as a message that says how to go on. */
+    /** Wraps a lost-state failure in an exception that explains how to resume. */
     static RunException told(Exception failure, String sign, String run) {
         return new RunException(
                 FailureKind.LOST,
@@ -35,7 +33,7 @@ final class LostState {
                 failure);
     }
 
-    /** What Spark's message says that was lost; nothing if the failure is another. */
+    /** Returns the part of Spark's message that indicates lost state, or empty for any other failure. */
     static Optional<String> sign(Throwable failure) {
         return Optional.ofNullable(found(failure));
     }

@@ -32,12 +32,12 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.ModelSpec;
 
-/**
- * What a run says when it begins or goes on: its size and place, and what a person should know of data and machines.
- */
+/** The summary printed when a run starts or resumes: its size and folder, and hints about its data and hardware. */
 record Opening(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, Screen screen) {
     /**
-     * @param finished steps that are done
+     * Runs the startup checks and prints the summary.
+     *
+     * @param finished number of completed steps
      * @param isNextPart whether this process has just finished the preceding part of the run
      */
     void say(Session session, int finished, boolean isNextPart) {

@@ -26,26 +26,26 @@ import org.waggle.executor.model.Models;
 import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
- * Phases of a run that train one model. Only that is held as state; a model that an earlier part has trained lies whole
- * in the checkpoint of its last step, which is kept.
+ * Consecutive phases of a run that train one model. Only that model is held as training state. A model trained by an
+ * earlier part is stored in that part's last checkpoint, which is never pruned.
  *
- * @param recipe these phases alone, with what earlier parts have trained
- * @param from steps before them
- * @param to their last step
- * @param folders where the models lie that earlier parts have trained or nobody trains, by name
+ * @param recipe the recipe with only these phases, pointing to the models that earlier parts trained
+ * @param from number of steps before this part
+ * @param to the last step of this part
+ * @param folders folders by model name, for models that earlier parts trained or that no phase trains
  */
 record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
     /**
-     * The parts of a run, in order.
+     * Returns the parts of a run, in order.
      *
-     * @param checkpoint folder of the checkpoint after a step
+     * @param checkpoint maps a step to its checkpoint folder
      */
     static List<Part> of(Recipe recipe, IntFunction<Path> checkpoint) {
         return of(recipe, checkpoint, step -> true);
     }
 
     /**
-     * The parts of a run that may have begun.
+     * Returns the parts of a run that may already have checkpoints.
      *
      * @param isSaved see {@link Recipe#parts(IntPredicate)}
      */
@@ -67,7 +67,7 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
                 folders.put(model, start.path());
             }
             Part part = new Part(withJudges(goingOn, folders, asksRewards(own)), from, to, Map.copyOf(folders));
-            // Now rather than when the phase begins.
+            // Validate each phase's own rewards now, rather than when the phase starts.
             own.phases().stream()
                     .filter(phase -> !phase.rewards().isEmpty())
                     .forEach(phase -> part.judged(own.of(phase)));
@@ -84,24 +84,24 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
         return Models.ofNodes(run.with(run.name(), recipe.phases()), storage);
     }
 
-    /** A recipe of the same models, whose rewards ask the judges where they lie. */
+    /** Returns {@code other}, a recipe with the same models, with its rewards pointing to the models' folders. */
     Recipe judged(Recipe other) {
         return withJudges(other, folders, true);
     }
 
-    /** The same for evaluators: those of a judge that isn't trained yet are left out. */
+    /** Like {@code judged}, but omits rewards whose model is not trained yet, and their evaluators. */
     Recipe measured(Recipe other) {
         return withJudges(other, folders, false);
     }
 
-    /** Whether a phase learns from the recipe's rewards, and not from its own. */
+    /** Returns whether any phase trains on the recipe's top-level rewards rather than its own. */
     private static boolean asksRewards(Recipe recipe) {
         return recipe.phases().stream()
                 .anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS)
                         && phase.rewards().isEmpty());
     }
 
-    /** Where the models lie that no phase trains, by name. */
+    /** Returns the paths of the pretrained models that no phase trains, by name. */
     private static Map<String, String> published(Recipe recipe) {
         Map<String, String> folders = new HashMap<>();
         recipe.models().forEach((name, model) -> {
@@ -114,9 +114,9 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
     }
 
     /**
-     * Rewards that name a model of the recipe ask it where it lies. One that is still to be trained judges nothing yet.
+     * Replaces the model names in rewards with the models' folders, and drops rewards whose model is not trained yet.
      *
-     * @param areAsked whether phases learn from these rewards, so that none may be missing
+     * @param areAsked whether phases train on these rewards, which makes an untrained model an error
      */
     private static Recipe withJudges(Recipe own, Map<String, String> folders, boolean areAsked) {
         Map<String, Reward> rewards = new TreeMap<>();
@@ -134,7 +134,7 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
         return rewards.equals(own.rewards()) ? own : own.with(rewards);
     }
 
-    /** A reward that asks models where they lie; those of the recipe that lie nowhere yet are written down. */
+    /** Replaces a reward's model names with folders. Adds recipe models without a folder yet to {@code untrained}. */
     private static Reward found(Reward reward, Recipe recipe, Map<String, String> folders, Set<String> untrained) {
         return ((Reward) ModelJudge.inheritingQuantization(reward, recipe)).asking(model -> {
             if (recipe.models().containsKey(model) && !folders.containsKey(model)) {
@@ -144,7 +144,7 @@ record Part(Recipe recipe, int from, int to, Map<String, String> folders) {
         });
     }
 
-    /** What is wrong with the models that rewards ask, as far as they are there before the run, or with offloading. */
+    /** Validates offloading, and the models used by rewards as far as they exist before the run. */
     static Optional<Objection> objection(Recipe recipe, Storage storage) {
 
         try {

@@ -33,25 +33,23 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
 
 /**
- * Makes the folders of new runs; the recipe is written last, and what can't start leaves no run behind.
+ * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
  *
- * @param spark the session
- * @param recipe what is to be run
  * @param yaml the recipe as text
  */
 record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
-    /** A run with all of its task's files. */
+    /** Creates a run that uses all of its task's files. */
     RunFolder of(Path root) {
         return of(root, folder -> 0L, 0).orElseThrow();
     }
 
-    /** A run with what has come, if that is enough. */
+    /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
     Optional<RunFolder> of(Path root, Arrivals arrivals, int minProblems) {
         ModelSpec model = Models.ofNodes(recipe, storage()).get(0).spec();
         return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), arrivals), minProblems);
     }
 
-    /** Makes data before the recipe is opened, and says how many problems there are. */
+    /** Writes the run's data before the recipe's datasets are opened, and returns the number of problems. */
     @FunctionalInterface
     private interface DataMaking {
         long problems(RunFolder folder);
@@ -124,7 +122,7 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
         });
     }
 
-    /** What another recipe left would be taken as it is. */
+    /** Deletes data snapshots, which would otherwise be reused even if another recipe wrote them. */
     private void deleteData(Storage storage, RunFolder folder) {
         storage.delete(folder.data());
         storage.delete(folder.tables());

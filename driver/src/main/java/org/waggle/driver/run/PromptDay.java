@@ -17,16 +17,15 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Prompts;
 
-/** Tells that a chat template writes the day: a recipe has the same prompts on every day, so the day is always one. */
+/** Warns that a chat template inserts today's date, which is fixed so that prompts are the same every day. */
 final class PromptDay {
     private PromptDay() {}
 
     /**
-     * What a person should know of the day in the prompts.
+     * Returns a hint about the date in the prompts, or an empty string if no template uses it.
      *
-     * @param recipe whose tasks are asked for their first problem, but those from files that aren't open
-     * @param models of its nodes
-     * @return empty where no template asks for the day
+     * @param recipe supplies each task's first problem; datasets that are not open yet are skipped
+     * @param models the models of its nodes
      */
     static String told(Recipe recipe, List<Model> models) {
         return models.stream()

@@ -12,11 +12,11 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * Goes back to the newest checkpoint when executors were lost with state that nobody else holds, within the same
- * driver; a bounded number of times between one checkpoint and the next.
+ * Rolls back to the latest checkpoint, without restarting the driver, when the only copies of some state are lost with
+ * their executors. The number of rollbacks per checkpoint is limited.
  */
 final class Recovery {
-    /** How often a run falls back to the same checkpoint. */
+    /** Maximum number of rollbacks to the same checkpoint. */
     static final int LIMIT = 3;
 
     private static final int POLL_MILLIS = 100;
@@ -35,12 +35,12 @@ final class Recovery {
     private int times;
 
     /**
-     * Recovery of a run.
+     * Sets up recovery for a run.
      *
-     * @param run its folder, for messages
-     * @param checkpoint step of the newest checkpoint, 0 for none
+     * @param run the run's folder, for messages
+     * @param checkpoint step of the latest checkpoint, or 0 if there is none
      * @param lastStep the last finished step
-     * @param losses is told of removed executors and of rollbacks
+     * @param losses is notified of removed executors and of rollbacks
      */
     Recovery(
             JavaSparkContext spark,
@@ -59,10 +59,10 @@ final class Recovery {
     }
 
     /**
-     * Tries until it is done.
+     * Runs {@code attempt}, and retries it whenever state is lost.
      *
-     * @param attempt goes on from the newest checkpoint
-     * @throws RunException of kind {@link FailureKind#LOST} if state is lost again and again, or Spark is gone
+     * @param attempt resumes from the latest checkpoint
+     * @throws RunException of kind {@link FailureKind#LOST} if state is lost too often, or Spark has stopped
      */
     <T> T run(Supplier<T> attempt) {
         spark.sc().addSparkListener(losses);
@@ -78,7 +78,7 @@ final class Recovery {
             try {
                 return attempt.get();
             } catch (Exception e) {
-                // Among them Spark's own, a checked exception that Scala doesn't declare.
+                // Includes SparkException, a checked exception that Scala does not declare.
                 String sign = LostState.sign(e).orElse("");
                 if (sign.isEmpty()) {
                     throw e;
@@ -108,7 +108,10 @@ final class Recovery {
                 : "%d finished %s and the current one are".formatted(finished, finished == 1 ? "step" : "steps");
     }
 
-    /** Tasks of the past must not write beside those that make its steps again. */
+    /**
+     * Cancels all jobs, releases the run's RDDs and returns whether all tasks ended in time. Old tasks must not write
+     * while their steps are repeated.
+     */
     private boolean isIdle() {
         spark.sc().cancelAllJobs();
         spark.getPersistentRDDs().values().stream()

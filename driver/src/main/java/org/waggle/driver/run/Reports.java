@@ -14,12 +14,12 @@ import org.waggle.driver.report.ReportPage;
 import org.waggle.driver.report.SampleGroup;
 import org.waggle.driver.store.RolloutTable;
 
-/** The report of a run, from what lies in its folder. */
+/** Builds a run's report from the files in its folder. */
 public final class Reports {
 
     private Reports() {}
 
-    /** Metrics of a run; none before its first step. */
+    /** Reads a run's metrics lines; there are none before its first step. */
     public static List<MetricsLine> lines(Storage storage, RunFolder folder) {
         if (!storage.exists(folder.metrics())) {
             return List.of();
@@ -33,7 +33,7 @@ public final class Reports {
         storage.replace(folder.report(), page(storage, folder, lines).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The report as HTML, also while the run goes on. */
+    /** Returns the report as HTML. The run may still be in progress. */
     public static String page(Storage storage, RunFolder folder, List<MetricsLine> lines) {
         String recipe = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
         String name = RecipeReader.name(folder.recipe().toString(), recipe);

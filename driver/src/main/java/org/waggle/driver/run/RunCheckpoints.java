@@ -29,7 +29,7 @@ import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.ModelFolder;
 
-/** The checkpoints of a run: what goes into one beside the weights, when it becomes visible, and which are kept. */
+/** Writes, commits, prunes and restores a run's checkpoints, including the state stored with the weights. */
 final class RunCheckpoints {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String MOMENT_UPDATES = "moment_updates";
@@ -46,7 +46,11 @@ final class RunCheckpoints {
     private final Lease lease;
     private final Set<Integer> lasting;
 
-    /** @param lasting steps whose checkpoints have a model that is asked later */
+    /**
+     * Opens a run's checkpoints.
+     *
+     * @param lasting steps whose checkpoints are never pruned, because their model is needed later
+     */
     RunCheckpoints(
             RunContext context,
             RunFolder folder,
@@ -68,7 +72,7 @@ final class RunCheckpoints {
         return ledger;
     }
 
-    /** Folders of the models of all nodes in the checkpoint after a step. */
+    /** Returns each node's model folder in a step's checkpoint. */
     List<Path> models(int step) {
         return context.specs().stream()
                 .map(spec -> new Path(store.folder(step), spec.name()))
@@ -76,9 +80,9 @@ final class RunCheckpoints {
     }
 
     /**
-     * Writes the state after a step, where nobody sees it before it is published.
+     * Writes a step's checkpoint, which stays invisible until it is published.
      *
-     * @param states what the components keep for the next step
+     * @param states the component state for the next step
      */
     Manifest draft(Step step, Policies policies, ComponentStates states) {
         context.describe(step.stage("checkpoint"));
@@ -109,7 +113,7 @@ final class RunCheckpoints {
                 state);
     }
 
-    /** Makes a checkpoint visible, at once and whole, and removes those that are no longer wanted. */
+    /** Commits a checkpoint atomically, then prunes old checkpoints and rollouts. */
     void publish(Manifest draft, OptionalInt best, Lengths lengths) {
         ObjectNode state = draft.state().deepCopy();
         lengths.writeTo(state);
@@ -141,7 +145,7 @@ final class RunCheckpoints {
         return state;
     }
 
-    /** What the components kept when a checkpoint was taken. */
+    /** Reads the component state from a checkpoint. */
     ComponentStates states(Manifest manifest) {
         SortedMap<String, byte[]> learned = new TreeMap<>();
         Path place = store.folder(manifest.step());
@@ -161,7 +165,7 @@ final class RunCheckpoints {
         ledger.cutAfter(step);
     }
 
-    /** The state that a checkpoint holds; everything later is removed. */
+    /** Loads a checkpoint's training state, and deletes all later checkpoints and ledger entries. */
     Policies restore(Manifest manifest) {
         cutAfter(manifest.step());
         Path place = store.folder(manifest.step());

@@ -63,7 +63,7 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
         }
     }
 
-    /** Of the nodes that train in the step; of all if none does. */
+    /** Returns the entries of the nodes that train in the step, or all entries if none does. */
     private <T> List<T> trained(Step step, List<T> ofNodes) {
         List<NodeRecipe> nodes = context.nodeRecipes();
         List<T> trained = IntStream.range(0, nodes.size())

@@ -39,7 +39,7 @@ import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.track.Trackers;
 
-/** Writes a run down while it goes on: metrics, hints, progress, evaluations and checkpoints. */
+/** Records a run as it trains: metrics, hints, progress, evaluations and checkpoints. */
 final class RunJournal implements Journal {
 
     private static final double NANOS = 1e9;
@@ -66,11 +66,11 @@ final class RunJournal implements Journal {
     private Lengths lengths;
 
     /**
-     * A journal that goes on after lines of an earlier driver.
+     * Creates a journal that continues after the metrics logged so far.
      *
      * @param recipe the part that is being trained
      * @param run the whole run
-     * @param lines what was written before
+     * @param lines the metrics lines already written, possibly by an earlier driver
      */
     RunJournal(Recipe recipe, Recipe run, Lengths lengths, Instruments instruments, List<MetricsLine> lines) {
         this.recipe = recipe;
@@ -91,7 +91,7 @@ final class RunJournal implements Journal {
         lines.forEach(hints::next);
     }
 
-    /** What a journal measures with and writes to. */
+    /** The journal's measurement sources and outputs. */
     record Instruments(
             RunEvaluation evaluation,
             StageClock clock,
@@ -107,7 +107,7 @@ final class RunJournal implements Journal {
     /** A finished step that has no checkpoint. */
     private record Unsaved(Step step, Policies policies, ComponentStates states, OptionalInt best) {}
 
-    /** Saves the last finished step if it has no checkpoint yet; its state must be whole. */
+    /** Saves the last finished step if it has no checkpoint yet. Its state must still be intact. */
     void save() {
         save(UnaryOperator.identity());
     }
@@ -123,12 +123,12 @@ final class RunJournal implements Journal {
         }
     }
 
-    /** Returns whether the run was told to end with the latest step. */
+    /** Returns whether the listener or early stopping ended training at the latest step. */
     boolean isFinished() {
         return finished;
     }
 
-    /** All lines of the run so far. */
+    /** Returns all metrics lines of the run so far. */
     List<MetricsLine> lines() {
         return List.copyOf(lines);
     }
@@ -178,7 +178,7 @@ final class RunJournal implements Journal {
         stop.check();
     }
 
-    /** The end of a step. It is evaluated and written at most once, whether the listener or the recipe asks. */
+    /** The end of a step. It is evaluated and written at most once, even if both listener and recipe request it. */
     private final class Ending implements StepListener.Paused {
         private final Step step;
         private final Policies policies;
@@ -261,7 +261,7 @@ final class RunJournal implements Journal {
             finish();
         }
 
-        /** The checkpoint of this step if one is due; it becomes visible after the step's line is written. */
+        /** Writes this step's checkpoint if one is due. It is published after the step's metrics are logged. */
         private Optional<Manifest> draft(OptionalInt best) {
             boolean isBest = best.isPresent() && best.getAsInt() == step.number();
             boolean isDue = step.isSaved(recipe.checkpoints().every());
@@ -277,7 +277,10 @@ final class RunJournal implements Journal {
         }
     }
 
-    /** The next step may release the reference before it fails. A resumed run takes the new one again. */
+    /**
+     * Drops a reference policy that the next step refreshes, since that step may release it and then fail. A resumed
+     * run repeats the refresh.
+     */
     private static Policies lasting(Step step, Policies policies) {
         return step.phase().reference().isTakenAt(step.inPhase() + 1)
                 ? policies.withReference(Optional.empty())
@@ -289,7 +292,7 @@ final class RunJournal implements Journal {
         return nodes.size() == 1 ? nodes.firstKey() : MetricsLine.MEAN;
     }
 
-    /** What the step took so far; evaluation and checkpoint come on top. */
+    /** Adds the step's timing and throughput metrics, excluding evaluation and checkpointing. */
     private void timing(Step step, SortedMap<String, Double> numbers, Experience experience) {
         double seconds = secondsSince(begun);
         StageClock.Reading reading = clock.read(step.number());
@@ -302,7 +305,7 @@ final class RunJournal implements Journal {
         }
     }
 
-    /** Those that were drawn: none where they are recorded ones. */
+    /** Returns the number of newly sampled completions, which is 0 when replaying recorded ones. */
     private static double completions(Experience experience) {
         return !experience.fresh()
                 ? 0

@@ -24,18 +24,18 @@ import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.vllm.Fleet;
 
-/** What a recipe would do, for a person to read before it runs. */
+/** A readable summary of a recipe's models, memory use and phases, shown before it runs. */
 public final class RunPlan {
     private RunPlan() {}
 
-    /** The plan, several lines. */
+    /** Returns the plan as YAML comment lines. */
     public static String of(PlacedRun run, Storage storage) {
         Recipe recipe = run.recipe();
         MemoryReport memory = new MemoryReport(run);
         List<String> lines = new ArrayList<>(List.of("Plan"));
         Set<String> listed = new HashSet<>();
         List<Recipe> parts = recipe.parts();
-        // The model that the run is about comes first.
+        // List the last part's model first, since it is the run's result.
         for (int part = parts.size() - 1; part >= 0; part--) {
             List<Model> models = Models.ofNodes(parts.get(part), storage);
             for (int node = 0; node < models.size(); node++) {
@@ -62,9 +62,7 @@ public final class RunPlan {
         return "# " + String.join("\n# ", lines) + "\n";
     }
 
-    /**
-     * What this processor computes in, and whether samples depend on what it decodes beside them, tried, a line each.
-     */
+    /** Tests the compute precision and batch invariance on this machine, and returns a line for each. */
     public static String processor(Recipe recipe, Storage storage) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
@@ -87,7 +85,9 @@ public final class RunPlan {
                 : "";
     }
 
-    /** A recipe may be checked where it couldn't run. */
+    /**
+     * Runs a hardware test. Missing resources are no error: a recipe may be checked on a machine that cannot run it.
+     */
     private static String tried(Supplier<String> test, String good) {
         try {
             String warning = test.get();
@@ -112,7 +112,7 @@ public final class RunPlan {
         return lines;
     }
 
-    /** Those of the whole run, unless an allocator decides on the way how many there are. */
+    /** Formats the run's total number of completions; empty if an allocator decides it during training. */
     private static String completions(Recipe recipe) {
         return recipe.phases().stream().anyMatch(RunPlan::isOpen)
                 ? ""

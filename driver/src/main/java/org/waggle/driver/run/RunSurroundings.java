@@ -48,7 +48,7 @@ import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
 import org.waggle.executor.tokenizer.ChatTemplate;
 
-/** What is around a run: the cluster by its settings, and the models and data on the file systems that it will see. */
+/** Supplies the facts needed to resolve a recipe: the cluster as configured, and the models and data in storage. */
 public final class RunSurroundings implements Surroundings {
     private final Storage storage;
     private final SparkConf settings;
@@ -60,19 +60,19 @@ public final class RunSurroundings implements Surroundings {
     private final Map<String, String> decisions = new LinkedHashMap<>();
 
     /**
-     * Looks around.
+     * Creates an instance that never queries an executor for its GPU size.
      *
-     * @param settings as the session will have them
+     * @param settings the configuration that the Spark session will have
      */
     public RunSurroundings(Storage storage, SparkConf settings) {
         this(storage, settings, () -> 0);
     }
 
     /**
-     * Looks around for a run that is about to start.
+     * Creates an instance for a run that is about to start.
      *
-     * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings leave
-     *     that open
+     * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings do not
+     *     determine the size
      */
     public RunSurroundings(Storage storage, SparkConf settings, LongSupplier executorGpu) {
         this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of());
@@ -114,7 +114,7 @@ public final class RunSurroundings implements Surroundings {
         return dataFormat(format).map(look(path)::rows).orElse(OptionalLong.empty());
     }
 
-    /** The file systems. */
+    /** Returns the storage from which models and data are read. */
     public Storage storage() {
         return storage;
     }
@@ -147,7 +147,7 @@ public final class RunSurroundings implements Surroundings {
         });
     }
 
-    /** A recipe may be resolved several times. */
+    /** Logs each hint only once, because a recipe may be resolved several times. */
     private void hint(String text) {
         if (hints.add(text)) {
             LoggerFactory.getLogger(RunSurroundings.class).warn("hint: {}", text);
@@ -216,7 +216,9 @@ public final class RunSurroundings implements Surroundings {
         return columnsOfRows(OneLine.of(sql), Query.over(RolloutTable.noRows(), sql));
     }
 
-    /** Asked once for each query: phases that are repeated have the same, and a session may have to start for it. */
+    /**
+     * Infers a query's columns. Cached, because repeated phases share a query and it may have to start a Spark session.
+     */
     private Map<String, String> columnsOfRows(String path, String query) {
         return columns.computeIfAbsent(query, asked -> withTables(session -> TableLook.columns(session, path, asked)));
     }
@@ -235,9 +237,9 @@ public final class RunSurroundings implements Surroundings {
     }
 
     /**
-     * Refuses a recipe with a phase that trains on recorded completions whose query can't give them.
+     * Checks that the query of each replay phase can supply recorded completions.
      *
-     * @throws RunException with the query
+     * @throws RunException if one cannot; the message quotes the query
      */
     public void requireRecorded(Recipe recipe) {
         for (PhaseRecipe phase : recipe.phases()) {
@@ -257,7 +259,7 @@ public final class RunSurroundings implements Surroundings {
         decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
     }
 
-    /** What was decided so far, a line each. */
+    /** Returns the settings chosen automatically so far, one per line. */
     public String decisions() {
         return String.join("", decisions.values());
     }

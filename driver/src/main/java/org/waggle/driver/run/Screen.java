@@ -4,18 +4,16 @@ import java.io.PrintStream;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 
 /**
- * Where a run shows itself.
+ * A run's console output.
  *
- * @param out where progress goes
- * @param surface whether a bar can be drawn there
+ * @param out receives progress and messages
+ * @param surface whether the output supports a progress bar
  */
 public record Screen(PrintStream out, Surface surface) {
-    /** Tells a person something. */
     void say(String message) {
         out.println(message);
     }
 
-    /** Tells of something that a person should know. */
     void warn(String message) {
         out.println("warning: " + message);
     }

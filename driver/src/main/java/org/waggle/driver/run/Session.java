@@ -34,15 +34,15 @@ import org.waggle.executor.vllm.Fleet;
 import org.waggle.executor.vllm.Publications;
 
 /**
- * A recipe on a Spark session: its models and the stages that all commands share.
+ * A recipe opened on a Spark session: its models and the stages that all commands share.
  *
- * @param context what every stage knows
- * @param models the models of the nodes, in their order
+ * @param context the context shared by all stages
+ * @param models the models, in node order
  * @param storage Hadoop's file systems
- * @param update next versions of the state
- * @param initial the state at the beginning
- * @param checkpoint the state on disk
- * @param clock how long stages take
+ * @param update computes the next version of the training state
+ * @param initial creates the initial state
+ * @param checkpoint saves and loads the state
+ * @param clock times the stages
  */
 record Session(
         RunContext context,
@@ -55,9 +55,9 @@ record Session(
         implements AutoCloseable {
 
     /**
-     * A session for a recipe whose nodes have the given models.
+     * Opens a session for a recipe whose nodes have the given models.
      *
-     * @param holding how it holds the trainer's state
+     * @param holding how the training state is stored
      * @param code is closed with the session
      */
     static Session open(
@@ -95,9 +95,9 @@ record Session(
     }
 
     /**
-     * How the run's phases begin, and what they train on.
+     * Returns the object that starts each phase and supplies its batches.
      *
-     * @param states what the components kept of the last finished step
+     * @param states the component state after the last finished step
      */
     Phases phases(PhaseTasks tasks, SampleStore store, Exchange exchange, ComponentStates states) {
         return new Phases(context, tasks, initial, update, store, exchange, states);

@@ -13,15 +13,18 @@ import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.executor.policy.ValueHead;
 
 /**
- * What arms of a comparison begin with alike, to the letter and with the same seed, so that it is run once.
+ * Finds the leading phases that arms of a comparison share, with identical settings and seed, so that they run only
+ * once.
  *
- * @param arms recipes of all arms, with each of their seeds
- * @param writer makes them text
+ * @param arms the recipes of all arms and seeds
+ * @param writer serializes recipes for comparison
  */
 record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
     private static final String NAME = "warm-up";
 
-    /** The longest beginning of a recipe that an arm has, too, which then goes on otherwise; empty for none. */
+    /**
+     * Returns the longest proper prefix of a recipe's phases that another arm shares and that can run alone, if any.
+     */
     Optional<Recipe> of(Recipe recipe) {
         int most = arms.stream().mapToInt(arm -> alike(recipe, arm)).max().orElse(0);
         return IntStream.iterate(most, count -> count > 0, count -> count - 1)
@@ -30,7 +33,7 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
                 .findFirst();
     }
 
-    /** Number of phases that both begin with; 0 if these are all of the first. */
+    /** Returns the number of leading phases that both share, or 0 if that is all of {@code recipe}. */
     private int alike(Recipe recipe, Recipe arm) {
         int most = Math.min(recipe.phases().size(), arm.phases().size());
         int count = 0;
@@ -44,7 +47,10 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         return writer.write(beginning(recipe, count));
     }
 
-    /** Samples say the name of the recipe that drew them; without any, recipes with other names have it, too. */
+    /**
+     * Returns the recipe cut to its first phases. Rollouts record the recipe's name, so only a prefix without rollouts
+     * gets a common name, which lets differently named recipes share it.
+     */
     private static Recipe beginning(Recipe recipe, int count) {
         List<PhaseRecipe> phases = recipe.phases().subList(0, count);
         boolean hasSamples =
@@ -52,7 +58,10 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         return recipe.with(hasSamples ? recipe.name() : NAME, phases);
     }
 
-    /** Whether some phases do the same without those behind them: a critic is there from the start of its part. */
+    /**
+     * Returns whether the first phases behave the same without the later ones. A later phase's critic, for example,
+     * exists from the start of its part.
+     */
     private static boolean standsAlone(Recipe recipe, int count) {
         String trained = recipe.phases().get(count - 1).model();
         List<Recipe> parts = beginning(recipe, count).parts();
@@ -62,7 +71,10 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
                 && !asksUntrained(recipe, count);
     }
 
-    /** Whether rewards ask a published model that only later phases make a judge: it would pass for one already. */
+    /**
+     * Returns whether a reward uses a pretrained model that only later phases train. Without those phases, the model
+     * would be treated as ready to score.
+     */
     private static boolean asksUntrained(Recipe recipe, int count) {
         Set<String> asked = new HashSet<>();
         recipe.rewards()

@@ -53,9 +53,7 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.vllm.NoServerException;
 
-/**
- * A run in its folder: begins it or goes on with it, and leaves recipe, metrics, samples, checkpoints and report there.
- */
+/** Starts or resumes a run, and writes its recipe, metrics, rollouts, checkpoints and report to its folder. */
 public final class TrainingRun {
     private final JavaSparkContext spark;
     private final RunFolder folder;
@@ -71,10 +69,10 @@ public final class TrainingRun {
     private Recipe recipe; // Its paths, offloading and steps are resolved when the run starts.
 
     /**
-     * A run.
+     * Creates a run for a prepared folder.
      *
-     * @param folder its folder, which holds the recipe
-     * @param stop may end it before its end
+     * @param folder the run's folder, which already holds the recipe
+     * @param stop can stop the run early
      */
     public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, Screen screen, StopSignal stop) {
         this.spark = spark;
@@ -94,10 +92,10 @@ public final class TrainingRun {
     }
 
     /**
-     * Opens a recipe's models, those that judge too, and gives them its first problems, without anything being written;
-     * problems from files are looked at when they are read.
+     * Opens a recipe's models, including reward models and LLM judges, and checks its first problems against them.
+     * Writes nothing. Problems from datasets are checked later, when they are read.
      *
-     * @return what they can't take
+     * @return the first incompatibility found, if any
      * @throws RunException if a model can't be opened
      */
     public static Optional<Objection> tried(Recipe recipe, Storage storage) {
@@ -118,8 +116,8 @@ public final class TrainingRun {
     }
 
     /**
-     * Makes the folder of a new run, reads the task's files into it, and writes the resolved recipe, which makes it a
-     * run: what can't start leaves none behind.
+     * Creates a new run's folder, snapshots the task's data into it, and finally writes the resolved recipe. Only the
+     * recipe makes the folder a run, so a failed start leaves no run behind.
      */
     public static RunFolder prepare(JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml) {
         return new Preparation(spark, recipe, recipeYaml).of(root);
@@ -128,9 +126,9 @@ public final class TrainingRun {
     /**
      * As {@link #prepare(JavaSparkContext, Recipe, Path, String)}, for a run of a series.
      *
-     * @param arrivals its data
-     * @param minProblems number of training problems that they must have
-     * @return nothing if they have fewer; there is no run then
+     * @param arrivals the newly arrived data
+     * @param minProblems minimum number of training problems
+     * @return empty if there are too few problems, in which case no run is created
      */
     public static Optional<RunFolder> prepare(
             JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml, Arrivals arrivals, int minProblems) {
@@ -138,10 +136,10 @@ public final class TrainingRun {
     }
 
     /**
-     * A run at its end.
+     * The result of a finished run.
      *
-     * @param summary what a person reads
-     * @param lines metrics of all its steps
+     * @param summary the closing summary for the user
+     * @param lines the metrics of all steps
      */
     public record Finished(String summary, List<MetricsLine> lines) {
         /** Copies the lines. */
@@ -150,7 +148,7 @@ public final class TrainingRun {
         }
     }
 
-    /** As {@link #run(Lease)}, with the right to write into the folder taken at once. */
+    /** Acquires the run's lease and calls {@link #run(Lease)}. */
     public Finished run() {
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             return run(lease);
@@ -158,11 +156,11 @@ public final class TrainingRun {
     }
 
     /**
-     * Runs to the end, from the newest intact checkpoint if there is one; back from it when executors are lost with
-     * more than Spark can compute again.
+     * Trains to the end, resuming from the latest intact checkpoint if there is one. Rolls back to that checkpoint when
+     * lost executors held state that Spark cannot recompute.
      *
-     * @param lease the right to write into the folder; stays the caller's
-     * @throws RunException of kind LOST if that happens again and again, of kind STOPPED if that was wished
+     * @param lease the run's lease, which the caller must close
+     * @throws RunException of kind LOST after too many rollbacks, or of kind STOPPED if a stop was requested
      */
     public Finished run(Lease lease) {
         Instant start = Instant.now();
@@ -179,7 +177,7 @@ public final class TrainingRun {
             end = RunEnd.FINISHED;
             return finished;
         } catch (Exception e) {
-            // Among them checked exceptions, which Scala doesn't declare.
+            // Includes checked exceptions, which Scala does not declare.
             if (stop.isRequested() && !stop.isCommitted()) {
                 end = RunEnd.STOPPED;
                 throw new RunException(FailureKind.STOPPED, stopped(newest(store)), e);
@@ -201,7 +199,7 @@ public final class TrainingRun {
         return Shell.waggle("train", "--resume", Storage.shown(folder.root()));
     }
 
-    /** Steps before the newest checkpoint; 0 without any. */
+    /** Returns the step of the latest checkpoint, or 0 if there is none. */
     static int newest(CheckpointStore store) {
         return store.latest().map(Manifest::step).orElse(0);
     }
@@ -241,7 +239,7 @@ public final class TrainingRun {
     }
 
     private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        // Earlier releases ended fewer parts, and kept no checkpoint for the others.
+        // Earlier releases split runs into fewer parts, so some part boundaries lack a checkpoint.
         List<Part> parts =
                 Part.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
         Set<Integer> lasting = parts.stream().map(Part::to).collect(Collectors.toSet());
@@ -258,7 +256,7 @@ public final class TrainingRun {
 
     private Finished attempt(
             Part part, Set<Integer> lasting, Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
-        // What was begun before is given up.
+        // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
@@ -281,7 +279,9 @@ public final class TrainingRun {
         }
     }
 
-    /** A part begins with the model as the recipe names it, or as an earlier part has left it. */
+    /**
+     * Restores a checkpoint taken within the part, or else starts from the recipe's model or an earlier part's result.
+     */
     private Beginning beginning(Part part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
             return new Beginning(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
@@ -318,7 +318,7 @@ public final class TrainingRun {
         }
     }
 
-    /** What the loop begins with: the state after so many finished steps. */
+    /** The loop's initial state, after {@code finished} steps. */
     private record Beginning(Part part, Policies policies, ComponentStates states, int finished) {}
 
     private List<MetricsLine> train(
@@ -369,7 +369,9 @@ public final class TrainingRun {
         return ProgressDisplay.on(screen.surface(), screen.out(), progress, InstantSource.system());
     }
 
-    /** What ends the loop because that is wished leaves a whole state behind. */
+    /**
+     * Runs the loop. A requested stop or a server outage leaves the state intact, so the last finished step is saved.
+     */
     private void run(TrainingLoop loop, Beginning beginning, Schedule schedule, RunJournal journal) {
         List<Step> steps =
                 schedule.between(beginning.finished(), beginning.part().to());

@@ -1,4 +1,4 @@
-/** A run from beginning to end: its folder, its state on disk, and what is told about it. */
+/** The life cycle of a run: its folder, checkpoints, messages and reports. */
 @NullMarked
 package org.waggle.driver.run;
 

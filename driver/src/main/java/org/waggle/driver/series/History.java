@@ -13,12 +13,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.incremental.Watermark;
 
 /**
- * What the runs of a series say of themselves.
+ * The history of a series, read from its run folders.
  *
- * @param storage where they lie
- * @param folder the series
- * @param closed outcomes of the runs that have ended, oldest first
- * @param open the run that was begun and hasn't ended; its folder holds a recipe
+ * @param closed outcomes of the finished runs, oldest first
+ * @param open the unfinished run, whose folder holds a recipe but no outcome
  */
 record History(Storage storage, SeriesFolder folder, List<Outcome> closed, OptionalInt open) {
     static History of(Storage storage, SeriesFolder folder) {
@@ -40,7 +38,7 @@ record History(Storage storage, SeriesFolder folder, List<Outcome> closed, Optio
         return last().map(Outcome::run).orElse(0) + 1;
     }
 
-    /** The run that has ended last. */
+    /** Returns the outcome of the most recently finished run. */
     Optional<Outcome> last() {
         return closed.isEmpty() ? Optional.empty() : Optional.of(closed.get(closed.size() - 1));
     }
@@ -53,9 +51,9 @@ record History(Storage storage, SeriesFolder folder, List<Outcome> closed, Optio
     }
 
     /**
-     * How far the data were taken with the model of a run, from its checkpoint.
+     * Reads the watermark from a run's checkpoint, which marks the data consumed so far.
      *
-     * @throws RunException if it doesn't say
+     * @throws RunException if the checkpoint has none
      */
     Watermark watermark(Outcome outcome) {
         RunFolder run = folder.run(outcome.run());

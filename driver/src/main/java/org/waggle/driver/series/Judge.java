@@ -19,17 +19,18 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 
 /**
- * Compares what a run has trained with the promoted model: the same problems, the same draws.
+ * Compares a run's model with the promoted model, on the same problems and with the same sampling seeds.
  *
- * @param spark the session
- * @param series recipe of the series, whose model counts as promoted as long as none is
- * @param recipe recipe of the run
- * @param history the runs before
+ * @param series the series' recipe, whose model is the baseline until one is promoted
+ * @param recipe the run's recipe
+ * @param history the earlier runs
  */
 record Judge(JavaSparkContext spark, Recipe series, Recipe recipe, History history) {
     private static final String EVAL = "eval/";
 
-    /** Measures both where that wasn't done yet; a run has a checkpoint when its training has ended. */
+    /**
+     * Scores both models, reusing the run's logged score if there is one. Training must have ended with a checkpoint.
+     */
     Outcome of(int number) {
         RunFolder run = history.folder().run(number);
         int step = new CheckpointStore(storage(), run.checkpoints())

@@ -15,18 +15,17 @@ import org.waggle.driver.run.TrainingRun;
 import org.waggle.executor.task.Table;
 
 /**
- * Begins the next run of a series: with the model of an earlier one, on the data that have come since that was trained.
+ * Prepares the next run of a series, which trains an earlier run's model on the data that arrived since that run.
  *
- * @param spark the session
- * @param recipe the recipe of the series
- * @param texts how recipes are written
- * @param history the runs before
+ * @param recipe the series' recipe
+ * @param texts serializes recipes
+ * @param history the earlier runs
  */
 record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, History history) {
     /**
-     * Begins it.
+     * Creates the run's folder if there is enough new data.
      *
-     * @return that there is nothing to do; or nothing, if the run's folder is made
+     * @return a "nothing to do" outcome, or empty if the folder was created
      */
     Optional<Outcome> begin(Instant now) {
         if (arrivals(history.last(), now).isEmpty()) {
@@ -61,7 +60,7 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, History
                 history.last().map(Outcome::run).orElse(0), settings().metric(), why);
     }
 
-    /** The run to go on from. */
+    /** Returns the run whose model the next run starts from. */
     private Optional<Outcome> start() {
         return settings().start() == StartRecipe.NEWEST ? history.last() : history.promoted();
     }
@@ -73,7 +72,7 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, History
         return Arrivals.since(history.storage(), recipe, settings().newData(), watermark, heldOut, now);
     }
 
-    /** The draws of a run are its own; the adapter, if there is one, lies in the model's folder. */
+    /** Returns the next run's recipe, with its own seed. Any adapter is stored in the starting model's folder. */
     private Recipe recipe(Optional<Outcome> start) {
         String name = recipe.phases().get(0).model();
         ModelRecipe model = start.<ModelRecipe>map(outcome -> recipe.trained()

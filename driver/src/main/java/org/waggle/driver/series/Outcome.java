@@ -13,27 +13,26 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * How a call of a series has ended. Written into a run's folder it closes the run.
+ * The result of one invocation of a series. Writing it to a run's folder marks that run as finished.
  *
- * @param verdict in a word
- * @param run number of the run; of the last one, or 0, where there was nothing to do
- * @param step step of the checkpoint that was measured; 0 where there was nothing to do
- * @param metric EVALUATOR/METRIC that decides
- * @param score the run's, after its last step
- * @param baseline the promoted model's on the same problems, or that of the recipe's own model if none was promoted
- * @param text in a sentence, for a person
+ * @param run the run's number; if there was nothing to do, that of the last run, or 0
+ * @param step step of the evaluated checkpoint; 0 if there was nothing to do
+ * @param metric the EVALUATOR/METRIC that decides promotion
+ * @param score the metric's value for that checkpoint
+ * @param baseline its value on the same problems for the promoted model, or for the recipe's model if none was promoted
+ * @param text a one-sentence summary for the user
  */
 public record Outcome(Verdict verdict, int run, int step, String metric, double score, double baseline, String text) {
     private static final ObjectMapper JSON = new ObjectMapper()
             .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
-    /** Nothing was trained. */
+    /** Returns the outcome of an invocation that trained nothing. */
     static Outcome nothing(int lastRun, String metric, String why) {
         return new Outcome(Verdict.NOTHING_TO_DO, lastRun, 0, metric, 0, 0, "nothing to do: " + why);
     }
 
-    /** The run as the promoted one. */
+    /** Returns the record that names this run's model as promoted. */
     Promoted promoted(String model) {
         return new Promoted(
                 run, step, "%s/checkpoints/step-%06d/%s".formatted(SeriesFolder.name(run), step, model), metric, score);

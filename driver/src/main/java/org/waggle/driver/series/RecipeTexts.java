@@ -7,16 +7,16 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 
 /**
- * Recipes as they lie in run folders.
+ * Reads and serializes the recipes stored in run folders.
  *
- * @param reader reads a file
- * @param writer writes a recipe, resolved
+ * @param reader reads a recipe file
+ * @param writer serializes a resolved recipe
  */
 public record RecipeTexts(Function<Path, Recipe> reader, Function<Recipe, String> writer) {
     /**
-     * How a recipe is run again and again.
+     * Returns a recipe's settings for recurring training.
      *
-     * @throws RunException if it isn't
+     * @throws RunException if the recipe is not scheduled as a series
      */
     public static ScheduledRecipe.Series settings(Recipe recipe) {
         if (recipe.scheduled() instanceof ScheduledRecipe.Series settings) {

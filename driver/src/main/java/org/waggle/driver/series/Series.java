@@ -24,8 +24,8 @@ import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.stage.StopSignal;
 
 /**
- * A recipe that is run again and again. Each call makes one run, or goes on with one that was begun, and may be killed
- * at any moment: a run is closed by the file that says how it has ended, and what follows from that file is done again.
+ * Recurring training with one recipe. Each invocation starts or resumes one run, and is safe to kill at any time: the
+ * outcome file marks a run as finished, and promotion and pruning are redone from those files.
  */
 public final class Series {
     private final JavaSparkContext spark;
@@ -38,9 +38,9 @@ public final class Series {
     private volatile boolean stopped;
 
     /**
-     * A series.
+     * Opens a series.
      *
-     * @param recipe what its next run does
+     * @param recipe the recipe for its next run
      */
     public Series(JavaSparkContext spark, SeriesFolder folder, Recipe recipe, RecipeTexts texts, Screen screen) {
         this.spark = spark;
@@ -52,18 +52,18 @@ public final class Series {
         this.training = StopSignal.of(spark);
     }
 
-    /** Ends the call from another thread; the next one goes on. */
+    /** Stops the current invocation from another thread. The next invocation resumes the run. */
     public void stop() {
         stopped = true;
         training.request();
     }
 
     /**
-     * Makes the next run, or ends the one that was begun.
+     * Executes the next run, or completes an unfinished one.
      *
      * @param now files changed later are left for the next run
-     * @param right to write into the series' folder; stays the caller's
-     * @param leases takes the right to write into a run's folder
+     * @param right the lease on the series' folder, which the caller must close
+     * @param leases acquires the lease on a run's folder
      * @throws RunException of kind {@link FailureKind#STOPPED} after {@link #stop}
      */
     public Outcome next(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
@@ -83,7 +83,7 @@ public final class Series {
             outcome.write(storage, folder.outcome());
             return outcome;
         } catch (Exception e) {
-            // Among them checked exceptions, which Scala doesn't declare.
+            // Includes checked exceptions, which Scala does not declare.
             if (stopped && !(e instanceof RunException known && known.kind() == FailureKind.STOPPED)) {
                 throw new RunException(FailureKind.STOPPED, "Stopped (run the same command again to resume)", e);
             }
@@ -108,7 +108,7 @@ public final class Series {
         }
     }
 
-    /** The last run's outcome, after what follows from the runs that are closed. */
+    /** Updates the promoted model, prunes old runs and returns the last run's outcome. */
     private Outcome settled() {
         History closed = History.of(storage, folder);
         closed.promoted().ifPresent(this::point);
@@ -162,7 +162,10 @@ public final class Series {
         return Reports.lines(storage, run);
     }
 
-    /** The pointer follows from the runs' outcomes, so a kill between the two does no harm. */
+    /**
+     * Updates the pointer to the promoted model. It is derived from the outcomes, so a kill between writing an outcome
+     * and the pointer is harmless.
+     */
     private void point(Outcome promoted) {
         SeriesFolder.Promoted wanted = promoted.promoted(recipe.phases().get(0).model());
         if (!folder.promoted(storage).equals(Optional.of(wanted))) {
@@ -177,7 +180,7 @@ public final class Series {
         int promoted = history.promoted().map(Outcome::run).orElse(0);
         for (int run : folder.runs(storage)) {
             if (run < kept.get(0) && run != promoted) {
-                // First what would make half a folder a run.
+                // Delete the recipe first, so that a partly deleted folder is not taken for a run.
                 storage.delete(folder.run(run).recipe());
                 storage.delete(folder.run(run).root());
             }

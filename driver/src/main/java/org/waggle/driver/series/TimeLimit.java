@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.waggle.driver.stage.StopSignal;
 
-/** Ends a training when its time is over, but not before it has a finished step. */
+/** Stops training when its time is up, but not before one step has finished. */
 final class TimeLimit implements AutoCloseable {
     private static final long POLL_MILLIS = 1000;
 
@@ -21,17 +21,17 @@ final class TimeLimit implements AutoCloseable {
     private volatile boolean over;
 
     /**
-     * A limit.
+     * Starts the timer.
      *
-     * @param left time that is left
-     * @param hasStep whether there is a finished step
+     * @param left the remaining time
+     * @param hasStep whether a step has finished
      */
     TimeLimit(Duration left, StopSignal stop, BooleanSupplier hasStep) {
         looks = clock.scheduleWithFixedDelay(
                 () -> look(stop, hasStep), Math.max(0, left.toMillis()), POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** A limit that never comes. */
+    /** Returns a limit that never expires. */
     static TimeLimit none() {
         return new TimeLimit(Duration.ofDays(Short.MAX_VALUE), StopSignal.never(), () -> false);
     }
@@ -43,7 +43,7 @@ final class TimeLimit implements AutoCloseable {
         }
     }
 
-    /** Whether it has come. */
+    /** Returns whether this limit has requested a stop. */
     boolean isOver() {
         return over;
     }

@@ -2,15 +2,15 @@ package org.waggle.driver.series;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** How a scheduled run has ended, and the exit code that says so. */
+/** The result of a scheduled run, with its exit code. */
 public enum Verdict {
-    /** The metric has not fallen: the run's model is promoted. */
+    /** The metric did not fall by more than the tolerance, so the run's model is promoted. */
     @JsonProperty("better")
     BETTER(0),
-    /** The metric has fallen: the promoted model stays. */
+    /** The metric fell by more than the tolerance, so the promoted model is unchanged. */
     @JsonProperty("no-better")
     NO_BETTER(10),
-    /** Too little has come since the last run: there was none. The code is the one that Airflow's operators skip on. */
+    /** There was too little new data to start a run. Airflow's operators treat this exit code as "skipped". */
     @JsonProperty("nothing-to-do")
     NOTHING_TO_DO(99);
 

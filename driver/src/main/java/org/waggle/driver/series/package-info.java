@@ -1,6 +1,4 @@
-/**
- * A recipe that is run again and again, on what came since the last time: one run folder a time, one promoted model.
- */
+/** Recurring training on newly arrived data, with one folder per run and one promoted model. */
 @NullMarked
 package org.waggle.driver.series;
 

@@ -10,16 +10,16 @@ import org.apache.spark.rdd.RDD;
 import scala.reflect.ClassTag;
 
 /**
- * Work that is done where the same partition of another RDD is kept, as far as who keeps it is free soon: Spark looks
- * for a place along the first dependency. What is kept there isn't read.
+ * An RDD whose tasks prefer the executor that caches the same partition of another RDD, if that executor is free soon.
+ * Spark takes preferred locations from the first dependency. The cached data are not read.
  */
 public final class BesideRdd<T> extends RDD<T> {
     private final RDD<T> work;
 
     /**
-     * Work beside what is kept.
+     * Returns {@code work}, co-located with {@code kept}.
      *
-     * @param kept as many partitions as {@code work} has, persisted
+     * @param kept a persisted RDD with as many partitions as {@code work}
      */
     public static <T> JavaRDD<T> of(JavaRDD<?> kept, JavaRDD<T> work) {
         return new BesideRdd<>(kept.rdd(), work.rdd(), SparkTypes.<T>anyTag()).toJavaRDD();

@@ -14,48 +14,48 @@ import org.apache.spark.storage.BlockManagerId;
 import scala.Tuple2;
 import scala.reflect.ClassTag;
 
-/** Asks every executor that there is; Spark has tasks only, which may run anywhere. */
+/** Runs a function on every executor. Spark itself offers only tasks, which may run anywhere. */
 public final class EveryExecutor {
     private static final int MIN_ROUNDS = 3;
 
-    /** How long a busy executor is asked again. It may still be ending a task that a speculative copy has overtaken. */
+    /** How long a busy executor is retried. It may still be ending a task that a speculative copy has overtaken. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private EveryExecutor() {}
 
-    /** A question to an executor. */
+    /** A function to run on an executor. */
     @FunctionalInterface
     public interface Question<R> extends Serializable {
         /**
-         * Answers it, inside a task.
+         * Computes the result inside a task.
          *
-         * @return what travels to the driver; serializable
+         * @return a serializable value for the driver
          */
         R answer();
     }
 
     /**
-     * What an executor said.
+     * One executor's result.
      *
-     * @param executor its name at Spark: a number, or {@code driver} in a single process
-     * @param host its machine
+     * @param executor Spark's executor ID: a number, or {@code driver} in local mode
+     * @param host the executor's host
      */
     public record Answer<R>(String executor, String host, R value) implements Serializable {
-        /** The executor as messages call it. */
+        /** Returns the executor's display name. */
         public String place() {
             return placeOf(executor, host);
         }
     }
 
-    /** Returns this JVM as messages call it. */
+    /** Returns this JVM's display name. */
     public static String place() {
         BlockManagerId here = SparkEnv.get().blockManager().blockManagerId();
         return placeOf(here.executorId(), here.host());
     }
 
-    /** Returns the registered executors as messages call them. */
+    /** Returns the display names of the registered executors. */
     public static List<String> places(JavaSparkContext spark) {
         return present(spark).stream()
                 .map(id -> placeOf(id.executorId(), id.host()))
@@ -67,12 +67,12 @@ public final class EveryExecutor {
     }
 
     /**
-     * Asks all executors, once each.
+     * Runs the function once on each executor.
      *
-     * @return answers by executor; one that was busy with something else all the time is missing
+     * @return the results, sorted by executor ID; executors that stayed busy throughout are missing
      */
     public static <R> List<Answer<R>> ask(JavaSparkContext spark, Question<R> question) {
-        // The first job of a session waits until its executors have come.
+        // A session's first job waits for its executors to register.
         spark.parallelize(List.of(0), 1).count();
         Map<String, Answer<R>> answers = new TreeMap<>();
         long start = System.nanoTime();
@@ -111,7 +111,7 @@ public final class EveryExecutor {
                 .map(any -> new Answer<>(executor, host, question.answer()));
     }
 
-    /** In a single process that is the driver itself. */
+    /** Returns the registered executors; in local mode, the driver itself. */
     private static List<BlockManagerId> present(JavaSparkContext spark) {
         List<BlockManagerId> all = SparkTypes.list(
                 SparkEnv.get().blockManager().master().getMemoryStatus().keys());

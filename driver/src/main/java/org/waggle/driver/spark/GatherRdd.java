@@ -16,23 +16,23 @@ import org.waggle.driver.state.WeightShard;
 import scala.reflect.ClassTag;
 
 /**
- * Lanes of work beside the weights that they need: the all-gather. Lane {@code l} of node {@code n} depends narrowly on
- * one partition of its work and on every weight shard of its node, which Spark's block manager serves from wherever it
- * is; so any executor may take any lane, and the weights never pass through the driver.
+ * The all-gather, which gives each lane its work and the weights it needs. Lane {@code l} of node {@code n} has narrow
+ * dependencies on one work partition and on all weight shards of its node. Spark's block manager fetches the shards, so
+ * any executor can run any lane and weights never pass through the driver.
  *
- * <p>The shards are read lazily: a worker that holds the version already never asks for them.
+ * <p>Shards are read lazily, so a worker that already holds this version never fetches them.
  */
 public final class GatherRdd<T, R> extends RDD<R> {
-    /** What a lane does. */
+    /** The function that each lane runs. */
     @FunctionalInterface
     public interface LaneFunction<T, R> extends Serializable {
         /**
-         * Works through one lane.
+         * Processes one lane's work.
          *
-         * @param node index of the node whose lane it is
+         * @param node index of the lane's node
          * @param lane index of the lane within the node
          * @param work the lane's partition of the work
-         * @param weights for each gathered model in the order given, the shards of the node in order, read when asked
+         * @param weights for each gathered model in the order given, the node's shards in order, read lazily
          */
         Iterator<R> apply(int node, int lane, Iterator<T> work, List<Iterable<WeightShard>> weights);
     }
@@ -53,16 +53,16 @@ public final class GatherRdd<T, R> extends RDD<R> {
      * @param shards shards of each node's model
      */
     public record Lanes(int nodes, int perNode, int shards) implements Serializable {
-        /** Lanes of all nodes. */
+        /** Returns the total number of lanes over all nodes. */
         public int count() {
             return nodes * perNode;
         }
     }
 
     /**
-     * Lanes of work.
+     * Returns an RDD with one partition per lane.
      *
-     * @param firstWork partition of {@code work} that the first lane takes; the others follow it
+     * @param firstWork the first lane's partition of {@code work}; later lanes take consecutive partitions
      * @param models weights of the models to gather, {@code nodes · shards} partitions each
      */
     public static <T, R> JavaRDD<R> of(
@@ -96,7 +96,9 @@ public final class GatherRdd<T, R> extends RDD<R> {
         return IntStream.range(0, lanes.count()).mapToObj(this::lane).toArray(Partition[]::new);
     }
 
-    /** Nowhere that there is: else Spark would have all lanes queue at the holder of the first weight shard. */
+    /**
+     * Returns a nonexistent host. Otherwise Spark would queue all lanes on the executor with the first weight shard.
+     */
     @Override
     public scala.collection.immutable.Seq<String> getPreferredLocations(Partition split) {
         return SparkTypes.seq(List.of(NOWHERE));
@@ -135,7 +137,7 @@ public final class GatherRdd<T, R> extends RDD<R> {
         return SparkTypes.seq(all);
     }
 
-    /** A lane with the partitions that it reads: an executor can't ask an RDD for its partitions. */
+    /** A lane with its parent partitions, which it must carry because executors cannot list an RDD's partitions. */
     private record LanePartition(int index, Partition work, Partition[][] models) implements Partition {
         @Override
         public boolean equals(Object other) {

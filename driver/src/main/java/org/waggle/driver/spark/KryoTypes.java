@@ -69,7 +69,7 @@ public final class KryoTypes implements KryoRegistrator {
 
     /** Spark's own types that it omits, for clusters that set {@code spark.kryo.registrationRequired}. */
     private static void registerSparkTypes(Kryo kryo) {
-        // What Spark found in the footer of a Parquet file, whatever types its columns have.
+        // The schema that Spark reads from a Parquet footer, with any column types.
         kryo.register(StructType.class, new JavaSerializer());
         // The column types that Spark infers from a CSV file.
         kryo.register(DataType[].class, new JavaSerializer());
@@ -77,7 +77,7 @@ public final class KryoTypes implements KryoRegistrator {
         kryo.register(DefaultCachedBatch.class);
         kryo.register(GenericInternalRow.class);
         kryo.register(UTF8String.class);
-        // Goes along with every block that Spark copies to a second executor.
+        // Spark sends a class tag with every block that it replicates.
         kryo.register(SparkTypes.anyTag().getClass(), new JavaSerializer());
     }
 

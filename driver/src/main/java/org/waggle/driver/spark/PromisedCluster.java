@@ -6,20 +6,20 @@ import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Surroundings.Cluster;
 
 /**
- * The executors that Spark's settings promise. Those that have registered don't count: a run that is started again must
- * be cut up alike, wherever its driver and executors are by then.
+ * Derives the cluster's size from Spark's configuration. Registered executors are ignored, because a restarted run must
+ * be partitioned identically wherever its driver and executors then run.
  */
 public final class PromisedCluster {
     private static final Pattern LOCAL = Pattern.compile("local\\[([0-9]+|\\*)(,.*)?]");
     private static final Pattern LOCAL_CLUSTER =
             Pattern.compile("local-cluster\\[\\s*([0-9]+)\\s*,\\s*([0-9]+)\\s*,.*]");
 
-    /** As Spark has it on YARN and Kubernetes. */
+    /** Spark's default on YARN and Kubernetes. */
     private static final int USUAL_EXECUTORS = 2;
 
     private PromisedCluster() {}
 
-    /** The cluster of a session's settings. */
+    /** Returns the cluster that a configuration describes. */
     public static Cluster of(SparkConf conf) {
         String master = conf.get("spark.master");
         boolean hasGpus = GpuSize.promised(conf) > 0;

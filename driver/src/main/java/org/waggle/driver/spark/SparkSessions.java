@@ -16,55 +16,54 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import scala.Tuple2;
 
-/** Opens Spark with what a command needs; what the user sets by {@code --conf} or spark-submit wins. */
+/** Starts Spark with Waggle's defaults. Settings from {@code --conf} or spark-submit override them. */
 public final class SparkSessions {
     private static final String PLAN_FIELDS = "spark.sql.debug.maxToStringFields";
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("spark.serializer", KryoSerializer.class.getName()),
-            // A shard is updated where it lies, if who holds it is free soon; no other place is waited for.
+            // Wait briefly for the executor that holds a shard, and not at all for other locality levels.
             Map.entry("spark.locality.wait", "0s"),
             Map.entry("spark.locality.wait.process", "100ms"),
             Map.entry("spark.shuffle.reduceLocality.enabled", "false"),
             // Gradients and Arrow buffers are floats, which lz4 doesn't shrink.
             Map.entry("spark.shuffle.compress", "false"),
             Map.entry("spark.shuffle.spill.compress", "false"),
-            // Spark only diagnoses with it, and it costs a pass over every gradient; Arrow batches have their own.
+            // Only diagnostic, and costs a pass over every gradient. Arrow batches have their own checksum.
             Map.entry("spark.shuffle.checksum.enabled", "false"),
-            // For libtorch's memory: large pages, a tenth of the page faults.
+            // Huge pages for libtorch's memory cut page faults to a tenth.
             Map.entry("spark.executorEnv.GLIBC_TUNABLES", "glibc.malloc.hugetlb=1"),
             // The same for the heap, where each update allocates a new state. Spark's JVMs ignore options they lack.
             Map.entry("spark.executor.defaultJavaOptions", "-XX:+UseTransparentHugePages"),
-            // A task that asks a dead executor for a block waits so long before it asks again, or another.
+            // How long a fetch from a dead executor waits before it retries or tries another executor.
             Map.entry("spark.shuffle.io.retryWait", "1s"),
             Map.entry("spark.shuffle.io.maxRetries", "15"),
-            // A block that is larger goes by way of a file: on the heap it would be there three times at once.
+            // Fetch larger blocks to disk, because fetching to memory puts three copies on the heap.
             Map.entry("spark.network.maxRemoteBlockSizeFetchToMem", "64m"),
             // Each write to a socket first copies this much of a block off the heap, however little the socket accepts.
             Map.entry("spark.buffer.write.chunkSize", "256k"),
             Map.entry("spark.speculation", "false"),
-            // A task may lose its executor more often than that in a stage, on machines that are taken away.
+            // On preemptible machines, a task can lose its executor more often than Spark's default allows.
             Map.entry("spark.task.maxFailures", "8"),
-            // Counted over the whole run, by default: a long one would end after a few lost executors a day.
+            // By default, failures count over the whole run, so a few a day would end a long run.
             Map.entry("spark.executor.failuresValidityInterval", "1h"),
             Map.entry("spark.executor.maxNumFailures", "100"),
-            // An executor that found itself alone when it first kept something would keep single copies for a minute.
+            // By default, an executor that found no peers would keep blocks unreplicated for a minute.
             Map.entry("spark.storage.cachedPeersTtl", "1000"),
             Map.entry("spark.scheduler.minRegisteredResourcesRatio", "1.0"),
             Map.entry("spark.ui.showConsoleProgress", "false"),
             Map.entry("spark.ui.enabled", "true"),
-            // Spark ends the process when the UI's port and as many after it are taken: 16 by default.
+            // Spark exits if the UI's port and this many after it are in use. The default is 16.
             Map.entry("spark.port.maxRetries", "100"),
-            // A step has few jobs, a run many steps: what Spark remembers of old ones would fill the heap for a long
-            // time.
+            // A run has many steps of a few jobs each, so the UI's history would keep growing on the heap.
             Map.entry("spark.ui.retainedJobs", "200"),
             Map.entry("spark.ui.retainedStages", "400"),
             Map.entry("spark.ui.retainedTasks", "2000"),
-            // The driver lists the folders of a table, however many: what executors would answer has types of each file
-            // system's own, which Kryo doesn't know.
+            // Always list a table's folders on the driver. Executors would return types specific to each
+            // file system, which are not registered with Kryo.
             Map.entry("spark.sql.sources.parallelPartitionDiscovery.threshold", Integer.toString(Integer.MAX_VALUE)),
-            // Fewer, and Spark warns that it shortens the plan of a wide table.
+            // With a lower limit, Spark warns that it truncates the plan of a wide table.
             Map.entry(PLAN_FIELDS, "1000"),
-            // The history server can drop old pieces of a log, not parts of one.
+            // The history server can drop old event log files, but not parts of a file.
             Map.entry("spark.eventLog.rolling.maxFileSize", "32m"),
             // As in Storage: Hadoop's cache may hand a run the file system that Spark has opened.
             Map.entry("spark.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort", "true"));
@@ -123,7 +122,7 @@ public final class SparkSessions {
             requirePort(conf);
             return start.get();
         } catch (Exception e) {
-            // Among them checked exceptions, which Scala doesn't declare.
+            // Includes checked exceptions, which Scala does not declare.
             throw new RunException(
                     FailureKind.INPUT,
                     "Cannot start Spark on %s: %s (see --master and --conf)"
@@ -133,8 +132,8 @@ public final class SparkSessions {
     }
 
     /**
-     * A standalone master that doesn't answer Spark gives up after a minute: it goes on without an identity of the
-     * master's, and stops at some later moment.
+     * Fails if a standalone master did not respond. Spark gives up on it after a minute, continues without an
+     * application ID from the master, and stops only later.
      */
     private static void requireAnswer(SparkContext context) {
         if (context.master().startsWith("spark://") && context.applicationId().startsWith("spark-application-")) {
@@ -149,7 +148,7 @@ public final class SparkSessions {
                 : failure.getMessage();
     }
 
-    /** With another port for its UI Spark would end the process, not throw. */
+    /** Validates the UI port, because an invalid one makes Spark exit the process instead of throwing. */
     private static void requirePort(SparkConf conf) {
         int port = conf.getInt(UI_PORT, 0);
         Check.that(
@@ -176,7 +175,7 @@ public final class SparkSessions {
         });
     }
 
-    /** The session that this process has already. */
+    /** Returns the session already running in this process, if any. */
     public static Optional<SparkSession> running() {
         scala.Option<SparkSession> active = SparkSession.getActiveSession();
         scala.Option<SparkSession> any = active.isDefined() ? active : SparkSession.getDefaultSession();
@@ -184,9 +183,9 @@ public final class SparkSessions {
     }
 
     /**
-     * A session that knows the tables and computes nothing: the catalogs are the same on any master.
+     * Opens a small local session for looking up table schemas. Catalogs are the same on any master.
      *
-     * @param settings as those of {@link #settings}
+     * @param settings as returned by {@link #settings}
      * @throws RunException if Spark doesn't start
      */
     public static SparkSession catalogs(SparkConf settings) {
@@ -204,12 +203,15 @@ public final class SparkSessions {
         return started(conf, () -> SparkSession.builder().config(conf).getOrCreate());
     }
 
-    /** The settings that a session of {@link #open} would have, as far as users and Spark's own files say them. */
+    /**
+     * Returns the configuration that {@link #open} would derive from the user's settings and Spark's files, before it
+     * adds the training defaults.
+     */
     public static SparkConf settings(String master, Map<String, String> settings) {
         return conf("", master, settings);
     }
 
-    /** Whether driver and executor are one process, which those of {@code local-cluster[…]} aren't. */
+    /** Returns whether the driver and executor share one process. This is false for {@code local-cluster[…]}. */
     public static boolean isOneProcess(SparkConf conf) {
         String master = conf.get("spark.master");
         return master.equals("local") || master.startsWith("local[");
@@ -229,15 +231,15 @@ public final class SparkSessions {
             conf.setIfMissing("spark.driver.bindAddress", "127.0.0.1");
         }
         if (isOneProcess(conf)) {
-            // Spark has no GPUs to give there, and would wait for one for ever: the process takes its own.
+            // Local mode assigns no GPUs, so tasks would wait forever. The process picks its GPU itself.
             conf.remove(TaskGpus.AMOUNT).remove(TaskGpus.TASK_AMOUNT);
-            // A task without memory would end the process, and its message with it.
+            // Otherwise a task that runs out of memory would kill the process, and the error be lost.
             conf.setIfMissing("spark.executor.killOnFatalError.depth", "0");
             // After Ctrl-Z or a laptop's sleep, Spark would expire the only executor and later exit the JVM.
             conf.setIfMissing("spark.storage.blockManagerHeartbeatTimeoutMs", "365d");
         }
         if (TaskGpus.each(conf) > 0) {
-            // Else no task would be told of its GPU; less lets as many lanes share one.
+            // Without this, tasks are assigned no GPU. A fraction lets several lanes share one.
             conf.setIfMissing(TaskGpus.TASK_AMOUNT, "1");
         }
         if (conf.get("spark.master").startsWith("local-cluster")) {

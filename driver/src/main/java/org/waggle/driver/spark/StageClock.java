@@ -13,7 +13,7 @@ import org.apache.spark.scheduler.SparkListenerStageCompleted;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.scheduler.StageInfo;
 
-/** Listens to Spark: how long the stages of a step took, by their name, and what their tasks sent to the driver. */
+/** A Spark listener that measures a step's stage durations, by name, and the size of its task results. */
 public final class StageClock extends SparkListener implements AutoCloseable {
     private static final String SEPARATOR = " · ";
     private static final Pattern STEP = Pattern.compile("step (\\d{1,9})" + SEPARATOR);
@@ -36,7 +36,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
         this.spark = spark;
     }
 
-    /** A clock that listens to a session until the session ends. */
+    /** Creates a clock and registers it with Spark. */
     public static StageClock on(SparkContext spark) {
         StageClock clock = new StageClock(spark);
         spark.addSparkListener(clock);
@@ -66,10 +66,10 @@ public final class StageClock extends SparkListener implements AutoCloseable {
     }
 
     /**
-     * What happened since the last call.
+     * The measurements since the previous reading.
      *
      * @param resultBytes bytes of task results that reached the driver
-     * @param secondsByStage seconds of all stages of a name, without the step
+     * @param secondsByStage total seconds by stage name, without the step prefix
      * @param busySeconds seconds in which at least one stage was running
      */
     public record Reading(long resultBytes, SortedMap<String, Double> secondsByStage, double busySeconds) {}

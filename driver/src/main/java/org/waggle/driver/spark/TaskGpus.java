@@ -9,15 +9,15 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
 import org.waggle.executor.engine.Libtorch;
 
-/** GPUs as Spark gives them to executors and tasks. */
+/** The GPUs that Spark assigns to executors and tasks. */
 public final class TaskGpus {
-    /** The setting that says how many an executor has. */
+    /** The setting for the number of GPUs per executor. */
     public static final String AMOUNT = "spark.executor.resource.gpu.amount";
 
-    /** How many of them a task has. */
+    /** The setting for the number of GPUs per task. */
     static final String TASK_AMOUNT = "spark.task.resource.gpu.amount";
 
-    /** What --gpu says. */
+    /** The setting that holds the value of {@code --gpu}. */
     public static final String ASKED = "spark.waggle.gpu";
 
     /** The GPUs of the task that a helper thread works for. */
@@ -45,15 +45,15 @@ public final class TaskGpus {
         };
     }
 
-    /** How many each executor has. */
+    /** Returns the number of GPUs per executor. */
     public static int each(SparkConf conf) {
         return conf.getInt(AMOUNT, 0);
     }
 
     /**
-     * The GPU that the task at hand computes on: Spark's, or in a process of its own the one that was asked for.
+     * Returns the current task's GPU: the one that Spark assigned or, in local mode, the one requested.
      *
-     * @return empty to compute on the CPU, also where libtorch can't use what Spark gives
+     * @return empty to use the CPU, including when libtorch cannot use the assigned GPU
      */
     public static OptionalInt ofTask() {
         SparkConf conf = SparkEnv.get().conf();
@@ -69,7 +69,7 @@ public final class TaskGpus {
         return address < Libtorch.loaded().gpus() ? OptionalInt.of(address) : OptionalInt.empty();
     }
 
-    /** Addresses of those of the task at hand; empty outside of tasks, and where it has none. */
+    /** Returns the addresses of the current task's GPUs; empty outside a task, or if it has none. */
     public static List<String> addresses() {
         TaskContext task = TaskContext.get();
         ResourceInformation gpu = task == null ? null : task.resourcesJMap().get("gpu");

@@ -1,4 +1,4 @@
-/** What Waggle adds to Spark: sessions, serializers, the all-gather, and the accounting of stages. */
+/** Spark extensions: session setup, serializers, the all-gather and stage timing. */
 @NullMarked
 package org.waggle.driver.spark;
 

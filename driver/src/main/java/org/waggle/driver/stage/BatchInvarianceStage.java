@@ -16,18 +16,18 @@ import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
 
 /**
- * Finds out where a sequence's text depends on what is decoded beside it, by a layer as wide as those of the model that
- * is trained, within bounds, and few tokens: it takes a fraction of a second.
+ * Tests whether sampling is batch-invariant. It decodes a few tokens with a shallow model as wide as the trained one,
+ * up to a limit, which takes a fraction of a second.
  */
 public final class BatchInvarianceStage {
     private BatchInvarianceStage() {}
 
-    /** A warning if samples depend on the batch that they are decoded in, on this machine; empty if not. */
+    /** Returns a warning if sampling is not batch-invariant on this machine, or else an empty string. */
     public static String here(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
         return told(tried(shape, adapter, engine), engine);
     }
 
-    /** As {@link #here}, on an executor; not on a GPU, where samples always depend on it (docs/gpu.md). */
+    /** As {@link #here}, on an executor. Skipped on GPUs, where sampling is never batch-invariant (docs/gpu.md). */
     public static String onExecutor(RunContext context) {
         context.describe("sampling self-test");
         ModelShape shape = context.specs().get(0).shape();
@@ -41,7 +41,8 @@ public final class BatchInvarianceStage {
     }
 
     /**
-     * Smallest batch size tried at which a sequence's log-probabilities change; 0 if none, or unless it decodes text.
+     * Returns the smallest tested batch size that changes a sequence's log-probabilities, or 0 if none does or the
+     * model generates no text.
      */
     private static int tried(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
         if (shape.isEncoder() || shape instanceof MediaShape) {

@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 import org.waggle.common.arrow.ArrowBatch;
 import scala.Tuple2;
 
-/** Rows in buckets: one Arrow batch for each partition that rows of a task go to. */
+/** Groups a task's rows into Arrow batches by destination partition (bucket). */
 public final class Batches {
     /** A batch is one array, so attachments are spread over several. */
     private static final long ATTACHED_BYTES = 64L << 20;
@@ -36,13 +36,13 @@ public final class Batches {
         return batches;
     }
 
-    /** The rows by bucket, in their order, for rows without attachments. */
+    /** Encodes rows without attachments as one batch per bucket, preserving their order. */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows, Function<T, Integer> bucket, Function<List<T>, ArrowBatch> encode) {
         return byBucket(rows, bucket, row -> 0, encode);
     }
 
-    /** The rows by bucket, in their order, each bucket {@link #cut} into batches. */
+    /** Groups rows by bucket, preserving their order, with each bucket {@link #cut} into batches. */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows,
             Function<T, Integer> bucket,
@@ -57,7 +57,7 @@ public final class Batches {
                 .iterator();
     }
 
-    /** The rows of all batches. */
+    /** Decodes all batches into one list of rows. */
     public static <T> List<T> rows(Iterator<ArrowBatch> batches, Function<ArrowBatch, List<T>> decode) {
         List<T> rows = new ArrayList<>();
         batches.forEachRemaining(batch -> rows.addAll(decode.apply(batch)));

@@ -30,9 +30,9 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * Checkpoints, written and read by the executors: the master weights of a node stream in float32 through one task into
- * {@code NODE/model.safetensors}, or those of an adapter into {@code NODE/adapter_model.safetensors}, those of a critic
- * into {@code NODE/critic/}, and each shard of its moments into {@code NODE-optimizer/}.
+ * Writes and reads checkpoints on the executors. One task per node streams the float32 master weights to
+ * {@code NODE/model.safetensors}, or {@code NODE/adapter_model.safetensors} for an adapter, and a critic's weights to
+ * {@code NODE/critic/}. Each shard of the optimizer moments goes to {@code NODE-optimizer/}.
  */
 public final class CheckpointStage {
     private static final String REFERENCE = "-reference";
@@ -42,7 +42,7 @@ public final class CheckpointStage {
     private final InitialStage initialStage;
     private final SerializableStorage hadoop;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public CheckpointStage(RunContext context, UpdateStage updateStage, InitialStage initialStage, Storage storage) {
         this.context = context;
         this.updateStage = updateStage;
@@ -66,8 +66,8 @@ public final class CheckpointStage {
     /**
      * Reads what {@link #save} wrote.
      *
-     * @param version updates that the weights have seen
-     * @param updates updates that the moments have seen
+     * @param version number of updates applied to the weights
+     * @param updates number of updates accumulated in the optimizer moments
      */
     public Policies load(Path folder, long version, long updates) {
         context.describe("load checkpoint");
@@ -88,7 +88,7 @@ public final class CheckpointStage {
         return model.suffix(REFERENCE);
     }
 
-    /** The same policies with the reference that {@link #save} wrote. */
+    /** Returns the policies with the reference policy that {@link #save} wrote. */
     public Policies withReference(Path folder, Policies policies) {
         return policies.withReference(Optional.of(initialStage.reference(sources(folder, REFERENCE))));
     }
@@ -99,7 +99,7 @@ public final class CheckpointStage {
                 new GatherRdd.Lanes(nodes, 1, context.engine().shards());
         JavaRDD<Integer> work =
                 context.spark().parallelize(IntStream.range(0, nodes).boxed().toList(), nodes);
-        // Not the models themselves: their tokenizers would travel with every task.
+        // Capture the broadcast, or the models' tokenizers would be serialized with every task.
         Broadcast<NodeModels> models = context.nodes();
         SerializableStorage conf = hadoop;
         String root = folder.toString();
@@ -123,7 +123,7 @@ public final class CheckpointStage {
         }));
     }
 
-    /** The weights that updates are made on: a run that resumes goes on from them, digit for digit. */
+    /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
     private JavaRDD<WeightShard> master(Policies policies) {
         StateHolding holding = context.holding();
         return context.engine().precision() == Precision.FLOAT32

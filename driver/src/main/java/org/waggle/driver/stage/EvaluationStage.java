@@ -34,11 +34,11 @@ import org.waggle.executor.score.EvaluationWorker.Measured;
 import org.waggle.executor.score.ScoreWorker;
 
 /**
- * Evaluation: held-out problems sampled as in training, judged and measured where the completions are; the driver gets
- * numbers.
+ * Samples completions for held-out problems as in training, and scores them on the executors. Only metrics reach the
+ * driver.
  */
 public final class EvaluationStage {
-    /** How many completions a reward failed on, which were left out; absent if none. */
+    /** The metric that counts completions dropped because a reward failed; absent if there are none. */
     public static final String DROPPED = "dropped";
 
     private final RunContext context;
@@ -46,7 +46,7 @@ public final class EvaluationStage {
     private final RolloutStage.Notes initialScores;
 
     /**
-     * The stage of a run.
+     * Creates the stage for a run.
      *
      * @param initial reads the models that training began with, [nodes]; called only if an evaluator uses them
      */
@@ -59,7 +59,7 @@ public final class EvaluationStage {
     }
 
     /**
-     * Verifies now any servers that a later step would find unsuitable.
+     * Checks the inference servers now, so that unsuitable ones do not fail a later step.
      *
      * @throws org.waggle.common.failure.RunException if none is usable
      */
@@ -68,10 +68,10 @@ public final class EvaluationStage {
     }
 
     /**
-     * Measures every node's policy with every evaluator of the recipe, all nodes on the same problems.
+     * Runs all of the recipe's evaluators on every node's policy, with the same problems for all nodes.
      *
-     * @param step number of the step that it happens after; keys the draws
-     * @return EVALUATOR/METRIC → measurement, of each node, [nodes]
+     * @param step the step just finished, which seeds the sampling
+     * @return each node's measurements, keyed by EVALUATOR/METRIC, [nodes]
      */
     public List<SortedMap<String, Measurement>> run(int step, Policies policies) {
         List<SortedMap<String, Measurement>> all = context.each(node -> new TreeMap<>());
@@ -145,10 +145,10 @@ public final class EvaluationStage {
         return measured;
     }
 
-    /** Which evaluators take fewer problems than they might, for a person to read; empty if none does. */
+    /** Returns a hint naming the evaluators that get fewer problems than they request; empty if none does. */
     public static String fewer(Recipe recipe) {
         String fewer = recipe.evaluators().entrySet().stream()
-                // The largest number asks for all.
+                // Integer.MAX_VALUE means all problems.
                 .filter(entry -> entry.getValue().problems() < Integer.MAX_VALUE)
                 .filter(entry ->
                         recipe.problems(entry.getValue()) < entry.getValue().problems())

@@ -12,7 +12,7 @@ public final class GpuStage {
 
     private GpuStage() {}
 
-    /** The GPU, or a hint where one is there in vain; empty where there is none. */
+    /** Returns a line naming the device in use, or a hint if libtorch cannot use the GPU; empty if there is no GPU. */
     public static String onExecutor(RunContext context) {
         boolean oneProcess = SparkSessions.isOneProcess(context.spark().getConf());
         if (oneProcess

@@ -36,8 +36,9 @@ import org.waggle.executor.policy.OpenPolicy;
 import scala.Tuple2;
 
 /**
- * Gradient: every lane computes the gradient of its items and cuts it into shards; the shards are shuffled to who holds
- * them and added in the order of the lanes. A reduce-scatter by Spark's shuffle (BigDL, Dai et al., SoCC 2019).
+ * Computes an update's gradient. Each lane computes the gradient of its items and splits it into shards, which are
+ * shuffled to their owners and summed in lane order. This is a reduce-scatter over Spark's shuffle (BigDL, Dai et al.,
+ * SoCC 2019).
  */
 public final class GradientStage {
     /** Names the sum of the prompt and completion tokens that were trained on. It has no weight, and so no mean. */
@@ -45,7 +46,7 @@ public final class GradientStage {
 
     private final RunContext context;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public GradientStage(RunContext context) {
         this.context = context;
     }
@@ -53,9 +54,9 @@ public final class GradientStage {
     /**
      * Computes the gradient of one update and waits for it.
      *
-     * @param workers how each node computes, [nodes]
+     * @param workers each node's gradient worker, [nodes]
      * @param update update within the step, from 0
-     * @param reference what the objective compares with
+     * @param reference the objective's reference policy
      */
     public Gradient run(
             List<GradientWorker> workers,
@@ -88,10 +89,11 @@ public final class GradientStage {
     }
 
     /**
-     * Adds up the parts that lanes compute, by shard, and waits for it.
+     * Sums the lanes' gradients shard by shard, and waits for the result.
      *
-     * @param policies whose gradient it is; each shard is added where its state is, which the update will want there
-     * @param parts makes each lane's part of each shard, left at the handover that it is given
+     * @param policies the policies being trained; each shard is summed next to its optimizer state, where the update
+     *     needs it
+     * @param parts computes each lane's contribution to each shard, and passes it through the given handover
      */
     public Gradient reduce(Policies policies, Function<Handover, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
         Handover handover = context.holding().handover();
@@ -102,7 +104,7 @@ public final class GradientStage {
     private Gradient sum(JavaRDD<GradientShard> arriving, Handover handover) {
         ShardCut cut = context.cut();
         StateHolding holding = context.holding();
-        // One copy: it lives for an update, and the lanes' parts are there to add again.
+        // One replica suffices: it lasts one update, and can be summed again from the lanes' parts.
         JavaRDD<ReducedShard> reduced = Transfers.persist(
                 arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(holding, cut, shard, arrived), true),
                 StorageLevel.MEMORY_AND_DISK());
@@ -120,15 +122,15 @@ public final class GradientStage {
     }
 
     /**
-     * The gradient of an update, kept by Spark until closed.
+     * The gradient of an update, cached by Spark until closed.
      *
-     * @param shards the shards, one a partition
-     * @param partials what the driver knows of each, in their order
-     * @param handover where the lanes left what was added
+     * @param shards the shards, one per partition
+     * @param partials the driver's summary of each shard, in shard order
+     * @param handover carried the lanes' contributions to the sum
      */
     public record Gradient(JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, Handover handover)
             implements AutoCloseable {
-        /** To be called when the update by this gradient is done. */
+        /** Must be called once this gradient has been applied. */
         public void spent() {
             handover.finish();
         }
@@ -166,7 +168,7 @@ public final class GradientStage {
         private Iterator<Tuple2<Integer, GradientShard>> compute(
                 int node, int lane, List<TrainingItem> items, OpenPolicy open, @Nullable Policy other) {
             GradientAccumulator gradient = open.policy().accumulator();
-            // The shards are views of it, which the shuffle writes one after the other, or carries tickets for.
+            // The shards are views of the accumulator. The shuffle writes them in turn, or carries handles.
             TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> release(gradient, task));
             WeightedSums sums = workers.get(node).run(items, gradient, other);
             sums.add(

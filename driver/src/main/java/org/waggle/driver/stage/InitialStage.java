@@ -13,26 +13,26 @@ import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.policy.InitialWeights;
 
-/** The state at the beginning of a run or a phase, made shard by shard where it will lie. */
+/** Creates the initial training state of a run or phase, each shard on the executor that will store it. */
 public final class InitialStage {
     private final RunContext context;
     private final UpdateStage updateStage;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public InitialStage(RunContext context, UpdateStage updateStage) {
         this.context = context;
         this.updateStage = updateStage;
     }
 
-    /** Policies with these weights at version 0, no moments. */
+    /** Creates policies at version 0 with these weights and fresh optimizer state. */
     public Policies fresh(List<InitialWeights> weights) {
         return fresh(weights, 0);
     }
 
     /**
-     * Policies with these weights, no moments.
+     * Creates policies with these weights and fresh optimizer state.
      *
-     * @param version updates that the run has made before, on other models
+     * @param version number of updates in earlier parts of the run
      */
     public Policies fresh(List<InitialWeights> weights, long version) {
         context.describe("initial weights");
@@ -47,7 +47,7 @@ public final class InitialStage {
                         sources.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
     }
 
-    /** The same weights without moments, as a phase begins; the given policies stay. */
+    /** Returns the same weights with fresh optimizer state, for a new phase. The given policies are not released. */
     public Policies withoutMoments(Policies policies) {
         context.describe("fresh moments");
         JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
@@ -57,7 +57,7 @@ public final class InitialStage {
         return updateStage.keep(policies.version(), 0, state).withReference(policies.reference());
     }
 
-    /** Weights to be kept as a reference policy, of each node. */
+    /** Loads and persists each node's weights as a reference policy. */
     public JavaRDD<WeightShard> reference(List<InitialWeights> weights) {
         List<InitialWeights> sources = List.copyOf(weights);
         ShardCut cut = context.cut();
@@ -69,7 +69,7 @@ public final class InitialStage {
                 sources.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
     }
 
-    /** A lasting copy of the current weights, to be kept as a reference policy. */
+    /** Persists a copy of the current weights as a reference policy. */
     public JavaRDD<WeightShard> reference(Policies policies) {
         return keep(policies.weights().map(WeightShard::copy));
     }

@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 /**
  * A mean over problems and its standard error.
  *
- * @param mean mean over problems
- * @param standardError sample deviation over problems divided by the root of their number; 0 for one problem
+ * @param standardError sample standard deviation divided by the square root of the number of problems; 0 for one
+ *     problem
  */
 public record Measurement(double mean, double standardError) {
     /**
-     * What was measured of many problems as one, each metric over the problems that have it.
+     * Averages each metric over the problems that report it.
      *
-     * @param problems metrics of each problem, in a fixed order, as sums depend on it
+     * @param problems metrics of each problem, in a fixed order because it affects rounding
      */
     public static SortedMap<String, Measurement> over(List<? extends SortedMap<String, Double>> problems) {
         return over(problems, metric -> false);
@@ -35,8 +35,8 @@ public record Measurement(double mean, double standardError) {
     }
 
     /**
-     * The mean over nodes, each metric over those that have it; nodes are asked the same problems, and their errors are
-     * taken as independent.
+     * Averages each metric over the nodes that report it. Nodes are evaluated on the same problems, but their errors
+     * are treated as independent.
      */
     public static SortedMap<String, Measurement> mean(List<? extends SortedMap<String, Measurement>> nodes) {
         SortedMap<String, List<Measurement>> each = new TreeMap<>();

@@ -16,13 +16,13 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.reward.judge.ComponentModels;
 
 /**
- * Which executors stages run on. Those that use the policy run on Spark's default resource profile, with GPUs if there
- * are any; scoring may get one without GPUs.
+ * Assigns stages to executors. Stages that use the policy run on Spark's default resource profile, with GPUs if there
+ * are any. Scoring may get a profile without GPUs.
  *
  * @param chosen never {@code AUTO}
- * @param reason why, for a person
- * @param scoring the profile of scoring, where it has its own; one object for a whole run, as Spark starts executors
- *     for each
+ * @param reason the reason for the choice, shown to the user
+ * @param scoring the scoring profile, if separate; one instance must serve the whole run, because Spark starts
+ *     executors per instance
  */
 public record Placement(PlacementRecipe chosen, String reason, Optional<ResourceProfile> scoring) {
     private static final String DYNAMIC = "spark.dynamicAllocation.enabled";
@@ -32,10 +32,9 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
     private static final String WHERE = "engine.placement";
 
     /**
-     * What a recipe asks for, or what fits the cluster.
+     * Returns the recipe's placement or, for {@code auto}, one that suits the cluster.
      *
-     * @param conf settings of a session
-     * @throws RunException if the cluster doesn't offer what is asked for
+     * @throws RunException if the cluster does not support the requested placement
      */
     public static Placement on(SparkConf conf, Recipe recipe) {
         PlacementRecipe asked = recipe.engine().placement();
@@ -75,7 +74,7 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
         return new Placement(PlacementRecipe.PLAIN, reason, Optional.empty());
     }
 
-    /** Executors like those of the session, without GPUs. */
+    /** Places scoring on separate executors, with the session's cores and memory but no GPUs. */
     private static Placement profiles(SparkConf conf, String reason) {
         refuseOneProcess(conf, "profiles");
         if (!conf.getBoolean(DYNAMIC, false)) {
@@ -120,12 +119,12 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
         }
     }
 
-    /** The work of a stage that scores, where it belongs. */
+    /** Applies the scoring profile, if there is one, to an RDD. */
     public <T> JavaRDD<T> scoring(JavaRDD<T> work) {
         return scoring.map(work::withResources).orElse(work);
     }
 
-    /** In a line. */
+    /** Returns a one-line description. */
     public String told() {
         String what = switch (chosen) {
             case PROFILES -> "rollout and training on executors with GPUs, scoring on others without";

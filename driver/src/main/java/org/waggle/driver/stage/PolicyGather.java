@@ -19,14 +19,14 @@ import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.policy.PolicyKey;
 
 /**
- * Opens a policy inside a task from the shards that the all-gather offers, once for each JVM and version.
+ * Loads a policy inside a task from all-gathered shards, once per JVM and version.
  *
  * @param nodes models of the nodes
  * @param run unique for each start of a driver
- * @param model what is gathered: {@code policy} or {@code reference}
- * @param version updates that the weights have seen
- * @param revision rises whenever the weights change, also without an update
- * @param engine how the policy computes
+ * @param model the model to gather: {@code policy} or {@code reference}
+ * @param version number of updates applied to the weights
+ * @param revision increases whenever the weights change, even without an update
+ * @param engine the compute settings
  */
 public record PolicyGather(
         Broadcast<NodeModels> nodes, String run, String model, long version, long revision, EngineRecipe engine)
@@ -49,7 +49,7 @@ public record PolicyGather(
         return new PolicyGather(context.nodes(), context.run(), "reference", revision, revision, context.engine());
     }
 
-    /** Works with the policy of a node. */
+    /** Applies {@code work} to a node's policy, loading it from the shards unless it is cached. */
     public <R> R use(int node, Iterable<WeightShard> shards, Function<OpenPolicy, R> work) {
         return PolicyCache.shared()
                 .use(
@@ -62,7 +62,7 @@ public record PolicyGather(
         return nodes.value().specs().get(node).adapter() instanceof Lora;
     }
 
-    /** Works with what the adapter of a node is added to, and those of all nodes with the same base. */
+    /** Applies {@code work} to the frozen base of a node's adapter. Nodes with the same base share one instance. */
     <R> R useBase(int node, Function<OpenPolicy, R> work) {
         ModelSpec spec = nodes.value().specs().get(node);
         InitialWeights weights = nodes.value().bases().get(node);

@@ -7,16 +7,16 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.Libtorch;
 
-/** Finds out whether processors compute in the precision that a recipe asks for. */
+/** Checks whether the CPU supports the recipe's precision. */
 public final class PrecisionStage {
     private PrecisionStage() {}
 
-    /** What a person should know of the precision in this JVM; empty if it is as the recipe says. */
+    /** Returns a warning if this JVM cannot compute in the recipe's precision, or else an empty string. */
     public static String here(EngineRecipe engine) {
         return told(engine, OptionalInt.empty());
     }
 
-    /** The same of an executor, where a GPU has its own arithmetic. */
+    /** Runs the same check on an executor. It always passes if the task has a GPU. */
     public static String onExecutor(RunContext context) {
         EngineRecipe engine = context.engine();
         if (engine.precision() == Precision.FLOAT32) {

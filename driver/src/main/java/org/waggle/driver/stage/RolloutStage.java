@@ -23,8 +23,8 @@ import org.waggle.executor.vllm.Deployment;
 import scala.Tuple2;
 
 /**
- * Rollout: every rollout lane gathers its node's policy and samples its groups; the groups are shuffled to who scores
- * them.
+ * Generates rollouts. Each rollout lane gathers its node's policy and samples its groups, which are then shuffled to
+ * the scoring tasks.
  */
 public final class RolloutStage {
     /** Leaves groups unchanged. */
@@ -35,20 +35,20 @@ public final class RolloutStage {
     /** Annotates groups while the policy that sampled them is open. */
     @FunctionalInterface
     public interface Notes extends Serializable {
-        /** Returns the annotated groups, which are of one node and at least one. */
+        /** Annotates a non-empty list of groups from one node, and returns the result. */
         List<Group> of(Policy policy, List<Group> groups);
     }
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public RolloutStage(RunContext context) {
         this.context = context;
     }
 
     /**
-     * Samples groups. Lazy: whoever uses the result must keep what it made of it, or the model samples twice.
+     * Samples groups lazily. The caller must persist what it derives from the result, or sampling runs twice.
      *
-     * @param workers how each node samples, [nodes]
-     * @param requests what to sample, for all nodes; a node's requests are dealt to its rollout lanes in turn
+     * @param workers each node's rollout worker, [nodes]
+     * @param requests the requests of all nodes, assigned round-robin to each node's rollout lanes
      * @param notes annotates the groups of a lane
      * @return groups as Arrow batches, in as many partitions as there are gradient lanes
      */
@@ -124,7 +124,7 @@ public final class RolloutStage {
         return lanes;
     }
 
-    /** Counts are for whoever looks at Spark's UI: a task that is tried again counts twice. */
+    /** One lane's sampling. The accumulators are only for Spark's UI, since a retried task counts twice. */
     private record LaneWork(Sampling sampling, int partitions, LongAccumulator completions, LongAccumulator tokens)
             implements GatherRdd.LaneFunction<List<RolloutRequest>, Tuple2<Integer, ArrowBatch>> {
         @Override

@@ -36,14 +36,13 @@ import org.waggle.executor.rollout.SingleTurns;
 import org.waggle.executor.vllm.Fleet;
 
 /**
- * What every stage of a run knows.
+ * The context shared by all stages of a run.
  *
- * @param spark the session
  * @param recipe the resolved recipe
  * @param run unique for each start of a driver
- * @param nodes the models of the nodes, in their order
- * @param stop whether somebody wishes to stop
- * @param holding how the trainer's state is held from one update to the next
+ * @param nodes the models, in node order
+ * @param stop signals a request to stop
+ * @param holding how the training state is stored between updates
  * @param replication how many replicas that state has on a cluster
  * @param code the Python code of the rewards
  * @param servers the inference servers that RL phases sample from, if any
@@ -78,7 +77,7 @@ public record RunContext(
                 Optional.empty());
     }
 
-    /** The same with another recipe for the same models, as a phase may have it. */
+    /** Returns this context with another recipe for the same models, such as a phase's own. */
     public RunContext with(Recipe other) {
         return new RunContext(spark, other, run, nodes, stop, holding, replication, code, servers);
     }
@@ -88,22 +87,22 @@ public record RunContext(
         return new RunContext(spark, recipe, run, nodes, stop, holding, replication, code, Optional.of(fleet));
     }
 
-    /** The same with another task, as a phase may have it. */
+    /** Returns this context with another task, such as a phase's own. */
     public RunContext with(Task task) {
         return with(recipe.with(task));
     }
 
-    /** How the work is cut up. */
+    /** Returns the recipe's engine settings. */
     public EngineRecipe engine() {
         return recipe.engine();
     }
 
-    /** How gradient lanes and shards of all nodes are numbered. */
+    /** Returns the partition numbering of all nodes' gradient lanes and shards. */
     public GatherRdd.Lanes lanes() {
         return new GatherRdd.Lanes(specs().size(), engine().lanes(), engine().shards());
     }
 
-    /** How rollout lanes and shards of all nodes are numbered. */
+    /** Returns the partition numbering of all nodes' rollout lanes and shards. */
     public GatherRdd.Lanes rolloutLanes() {
         return new GatherRdd.Lanes(specs().size(), engine().rolloutLanes(), engine().shards());
     }
@@ -113,7 +112,7 @@ public record RunContext(
         return specs().size() * engine().shards();
     }
 
-    /** How the models of all nodes are cut into shards. */
+    /** Returns the shard boundaries of all nodes' models. */
     public ShardCut cut() {
         return ShardCut.of(specs(), engine().shards());
     }
@@ -123,7 +122,7 @@ public record RunContext(
         return nodes.value().specs();
     }
 
-    /** Type that the weights of each node travel in, [nodes]. */
+    /** Returns the precision in which each node's weights are transferred, [nodes]. */
     public List<Precision> precisions() {
         return specs().stream()
                 .map(spec -> spec.precision(engine().precision()))
@@ -140,12 +139,12 @@ public record RunContext(
         return List.copyOf(recipe.allNodes().values());
     }
 
-    /** Where the problems of evaluations come from: the same for all nodes. */
+    /** Returns the evaluation task, which all nodes share. */
     public Guarded<Task> task() {
         return Guarded.of(recipe.task(), engine().componentTimeoutSeconds());
     }
 
-    /** Where a node's training problems come from. */
+    /** Returns a node's training task. */
     public Guarded<Task> task(int node) {
         return Guarded.of(nodeRecipes().get(node).task(), engine().componentTimeoutSeconds());
     }
@@ -158,7 +157,7 @@ public record RunContext(
                 : Optional.empty();
     }
 
-    /** Returns what samples groups with a sampler's settings: episodes if there is an environment. */
+    /** Returns a group sampler with this sampler's settings. It runs episodes if there is an environment. */
     public GroupSampler sampler(Guarded<Sampler> sampler) {
         return sampler(sampler, UnaryOperator.identity());
     }
@@ -173,7 +172,7 @@ public record RunContext(
                 .orElseGet(() -> new SingleTurns(sampler));
     }
 
-    /** What a node's training problems follow from. */
+    /** Returns the seed of a node's training problems. */
     public Seed seed(int node) {
         return new Seed(nodeRecipes().get(node).seed());
     }
@@ -183,15 +182,15 @@ public record RunContext(
         return List.copyOf(recipe.allNodes().keySet());
     }
 
-    /** One of something for each node, [nodes]. */
+    /** Maps each node index to a value, [nodes]. */
     public <T> List<T> each(IntFunction<T> of) {
         return IntStream.range(0, specs().size()).mapToObj(of).toList();
     }
 
     /**
-     * A component of a phase.
+     * Wraps a phase's component with a timeout and error attribution.
      *
-     * @param axis what it is, for messages: {@code composer}
+     * @param axis the extension point's name for messages, such as {@code composer}
      */
     public <C extends Component> Guarded<C> guarded(String axis, C component, PhaseRecipe phase) {
         return Guarded.of(axis, component, phase.name(), engine().componentTimeoutSeconds());
@@ -207,14 +206,14 @@ public record RunContext(
         return StateReplicas.max(engine().stateReplicas()) == 1 ? StorageLevel.MEMORY_AND_DISK() : storage();
     }
 
-    /** Two copies where there are executors to lose, one otherwise. */
+    /** Returns a storage level with two replicas on a cluster, or one in local mode. */
     public StorageLevel storage() {
         return spark.isLocal() ? StorageLevel.MEMORY_AND_DISK() : StorageLevel.MEMORY_AND_DISK_2();
     }
 
     /**
-     * Names the work that follows in Spark's UI: {@code step 12 · rollout}. Work that somebody wishes to stop doesn't
-     * begin.
+     * Names the following jobs in Spark's UI, as in {@code step 12 · rollout}. Checks the stop signal first, so that no
+     * new work starts after a stop request.
      */
     public void describe(String what) {
         stop.check();

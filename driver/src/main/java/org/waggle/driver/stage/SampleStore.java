@@ -9,15 +9,15 @@ import org.waggle.driver.store.OutputTable;
 import org.waggle.driver.store.RolloutTable;
 
 /**
- * Where every sample of a run becomes a row, with its rewards, its advantage and the updates that will consume it,
- * before the gradient reads it.
+ * Stores each sample of a run as a row of the rollouts table before it is trained on, with its rewards, its advantages
+ * and the updates that will consume it.
  */
 public final class SampleStore {
     private final RunContext context;
     private final RolloutTable table;
     private final SerializableStorage hadoop;
 
-    /** The store of a run whose samples lie in a folder. */
+    /** Opens the store in a run's rollouts folder. */
     public SampleStore(RunContext context, Path folder, Storage storage) {
         this.context = context;
         this.table = new RolloutTable(storage, folder);
@@ -31,7 +31,7 @@ public final class SampleStore {
     }
 
     /**
-     * What writes the samples of a step, within its tasks.
+     * Returns the writer that a step's tasks use to store their samples.
      *
      * @param updates updates made before the step
      */

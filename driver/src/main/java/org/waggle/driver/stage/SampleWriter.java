@@ -14,9 +14,9 @@ import org.waggle.driver.store.RolloutWriter;
 import org.waggle.driver.store.ScoredRollout;
 
 /**
- * Writes the samples of a step, one file a task; a task that runs again writes the same file again.
+ * Writes a step's samples, one file per task. A retried task rewrites the same file.
  *
- * @param header what all rows share
+ * @param header the column values shared by all rows
  * @param plan which updates consume which sample
  * @param updates updates made before the step
  * @param hadoop Hadoop's settings
@@ -24,7 +24,7 @@ import org.waggle.driver.store.ScoredRollout;
  */
 public record SampleWriter(Header header, TrainingPlan plan, long updates, SerializableStorage hadoop, String root)
         implements Serializable {
-    /** What all rows of a step share. */
+    /** The column values shared by all rows of a step. */
     record Header(String run, String phase, long seed, int step) implements Serializable {}
 
     /** A group with its advantages, [completions][tokens]. */

@@ -22,22 +22,22 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.score.ScoreWorker;
 
-/** Score: rewards of every group, kept, so that no model samples and no judge is asked twice. */
+/** Computes the rewards of every group and caches the result, so that neither sampling nor scoring runs twice. */
 public final class ScoreStage {
     private final RunContext context;
     private final Placement placement;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public ScoreStage(RunContext context) {
         this.context = context;
         this.placement = Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**
-     * Scores groups and waits for it.
+     * Scores groups and waits for the result.
      *
-     * @param workers how each node's groups are judged, [nodes]
-     * @param groups Arrow batches of groups, all of a group's in one partition
+     * @param workers each node's scoring worker, [nodes]
+     * @param groups Arrow batches of groups; each group must be entirely in one partition
      */
     public Scored run(List<ScoreWorker> workers, JavaRDD<ArrowBatch> groups) {
         String run = context.run();
@@ -58,7 +58,7 @@ public final class ScoreStage {
         return whole(parts).iterator();
     }
 
-    /** Groups whose completions came in parts, whole; the completions in the order of the parts. */
+    /** Merges partial groups with the same id, keeping their completions in the order of the parts. */
     public static List<ArrowBatch> whole(List<ScoredGroup> parts) {
         SortedMap<GroupId, ScoredGroup> groups = new TreeMap<>();
         parts.forEach(part -> groups.merge(part.group().id(), part, ScoredGroup::followedBy));
@@ -69,7 +69,7 @@ public final class ScoreStage {
         return Batches.cut(groups, scored -> scored.group().attachedBytes(), ScoredGroupCodec::encode);
     }
 
-    /** What the driver knows of scored groups, in the order of their ids. */
+    /** Collects the summaries of scored groups on the driver, sorted by id. */
     public static List<GroupSummary> summaries(JavaRDD<ArrowBatch> scored) {
         List<GroupSummary> all = new ArrayList<>();
         Transfers.collect(scored.map(batch -> ScoredGroupCodec.decode(batch).stream()
@@ -81,16 +81,16 @@ public final class ScoreStage {
     }
 
     /**
-     * Scored groups, kept by Spark until closed.
+     * Scored groups, cached by Spark until closed.
      *
      * @param batches Arrow batches of scored groups
-     * @param summaries what the driver knows of them, in the order of their ids
-     * @param parts what they were merged of, to be closed with them
-     * @param others closes what came from other nodes
+     * @param summaries their summaries on the driver, sorted by id
+     * @param parts the results merged into this one, which are closed with it
+     * @param others releases the groups received from other nodes
      */
     public record Scored(JavaRDD<ArrowBatch> batches, List<GroupSummary> summaries, List<Scored> parts, Runnable others)
             implements AutoCloseable {
-        /** The rounds of a step as one: a group's completions of all rounds together. */
+        /** Merges a step's sampling rounds, joining each group's completions across rounds. */
         public static Scored merged(List<Scored> rounds) {
             if (rounds.size() == 1) {
                 return rounds.get(0);
@@ -112,11 +112,11 @@ public final class ScoreStage {
         }
 
         /**
-         * These groups and those received from other nodes.
+         * Returns these groups together with groups received from other nodes.
          *
          * @param received Arrow batches of scored groups
-         * @param theirs what the driver knows of them
-         * @param done closes them
+         * @param theirs the summaries of the received groups
+         * @param done releases the received groups
          */
         public Scored and(JavaRDD<ArrowBatch> received, List<GroupSummary> theirs, Runnable done) {
             List<GroupSummary> all = new ArrayList<>(summaries);
@@ -126,9 +126,9 @@ public final class ScoreStage {
         }
 
         /**
-         * What a node has sampled, or taken.
+         * Returns the batch of groups that a node sampled or received.
          *
-         * @param picks what the step trains on, of all nodes
+         * @param picks the completions selected for training, for all nodes
          */
         public Batch of(int node, List<Pick> picks) {
             return new ScoredBatch(

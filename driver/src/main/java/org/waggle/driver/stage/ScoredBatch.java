@@ -21,12 +21,11 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.gradient.TokenCounter;
 
 /**
- * The scored groups of one node, wherever they lie. A quantile is two Spark jobs; what a task answers is bounded by the
- * 65,536 values that half of a number's bits can take, twice, and doesn't grow with tokens.
+ * One node's scored groups, distributed over the executors. A quantile takes two Spark jobs, each counting values by
+ * one half of their 32 bits. So a task returns at most 2 × 65,536 counts, however many tokens there are.
  *
- * @param node the node
- * @param groups its groups, in the order of their ids
- * @param picks what the step trains on, of all nodes
+ * @param groups the node's group summaries, sorted by id
+ * @param picks the completions selected for training, for all nodes
  * @param scored Arrow batches of the scored groups of all nodes
  */
 record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRDD<ArrowBatch> scored) implements Batch {
@@ -50,7 +49,7 @@ record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRD
         int own = node;
         SortedMap<GroupId, Moments> moments = new TreeMap<>();
         Transfers.collect(scored.map(batch -> moments(batch, own, values))).forEach(part -> moments.putAll(part));
-        // In the order of the groups, so that the last bits don't depend on where they lay.
+        // Combine in group order, so that rounding does not depend on the partitioning.
         return moments.values().stream().reduce(Moments.NONE, Moments::and);
     }
 

@@ -18,20 +18,20 @@ import org.waggle.executor.gradient.ItemWorker;
 import scala.Tuple2;
 
 /**
- * Advantage and selection: every sample is written down, and the picked ones become training items, shuffled to the
- * lanes that the plan gives them.
+ * Computes advantages and stores every sample. The selected samples become training items, which are shuffled to the
+ * lanes that the plan assigns.
  */
 public final class SelectStage {
     private final RunContext context;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public SelectStage(RunContext context) {
         this.context = context;
     }
 
     /**
-     * The items of a plan, partition {@code (update · nodes + node) · lanes + lane}. Lazy, with the first update that
-     * asks for one; a step without updates only writes, at once.
+     * Returns the plan's training items, in partition {@code (update · nodes + node) · lanes + lane}. They are computed
+     * lazily by the first update that reads them. If no update has work, the samples are written immediately.
      */
     public JavaRDD<ArrowBatch> run(ItemWorker worker, SampleWriter writer, JavaRDD<ArrowBatch> scored) {
         TrainingPlan plan = writer.plan();
@@ -65,9 +65,9 @@ public final class SelectStage {
     }
 
     /**
-     * The plan with the tokens that count in its items, where an estimator chooses them.
+     * Returns the plan with the actual numbers of trained tokens, for estimators that mask tokens.
      *
-     * @param items what {@link #run} gave
+     * @param items the result of {@link #run}
      */
     public TrainingPlan counted(TrainingPlan plan, JavaRDD<ArrowBatch> items) {
         int lanes = context.engine().lanes();

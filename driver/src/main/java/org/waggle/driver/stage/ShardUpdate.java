@@ -17,11 +17,11 @@ import org.waggle.executor.optimizer.TrainedShard;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * One AdamW update of any shard.
+ * One AdamW update, applicable to any shard.
  *
- * @param optimizers one for each node, as matrices lie elsewhere in each, [nodes]
- * @param scales what each node's gradient is multiplied by, [nodes]
- * @param learningRates rate of this update, [nodes]; NaN for a node that had nothing to train on and stays as it is
+ * @param optimizers one per node, because matrix offsets differ between models, [nodes]
+ * @param scales gradient clipping factors, [nodes]
+ * @param learningRates rate of this update, [nodes]; NaN leaves a node with nothing to train on unchanged
  * @param heads value head of each node, [nodes]
  * @param cut which node a shard belongs to
  */
@@ -37,12 +37,12 @@ public record ShardUpdate(
     public record Head(long from, double rateFactor) implements Serializable {}
 
     /**
-     * An update.
+     * Creates an update, deriving the clipping factors from the gradient norms.
      *
-     * @param recipes how each node is updated, [nodes]
-     * @param learningRates rate of this update, [nodes]; NaN for a node that stays as it is
-     * @param norms norm of each node's whole gradient, [nodes]
-     * @param valueRate peak learning rate of value heads; 0 for that of the other weights
+     * @param recipes optimizer settings, [nodes]
+     * @param learningRates rate of this update, [nodes]; NaN leaves a node unchanged
+     * @param norms global gradient norms, [nodes]
+     * @param valueRate peak learning rate of value heads; 0 to use the rate of the other weights
      */
     public static ShardUpdate of(
             List<OptimizerRecipe> recipes,

@@ -5,8 +5,8 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
 /**
- * A wish to stop, told by another thread than the one that trains. A step is given up at once as long as the state
- * before it is whole, and is finished once an update of it has begun.
+ * Lets another thread request that training stop. A step is aborted immediately while the previous state is still
+ * intact. Once one of its updates has begun, the step is completed first.
  */
 public final class StopSignal {
     private final Runnable interrupt;
@@ -14,25 +14,25 @@ public final class StopSignal {
     private boolean committed;
 
     /**
-     * A signal that was not given yet.
+     * Creates a signal with no stop requested.
      *
-     * @param interrupt ends the work at hand with an exception in the thread that waits for it
+     * @param interrupt aborts the current work, causing an exception in the thread that waits for it
      */
     public StopSignal(Runnable interrupt) {
         this.interrupt = interrupt;
     }
 
-    /** A signal that cancels what a session is computing. */
+    /** Returns a signal that cancels the session's running jobs. */
     public static StopSignal of(JavaSparkContext spark) {
         return new StopSignal(spark.sc()::cancelAllJobs);
     }
 
-    /** A signal that is never given. */
+    /** Returns a signal that cancels nothing, for callers that never request a stop. */
     public static StopSignal never() {
         return new StopSignal(() -> {});
     }
 
-    /** Wishes to stop. */
+    /** Requests a stop, and interrupts the current work unless it is committed. */
     public synchronized void request() {
         requested = true;
         if (!committed) {
@@ -40,18 +40,18 @@ public final class StopSignal {
         }
     }
 
-    /** Whether somebody wishes to stop. */
+    /** Returns whether a stop was requested. */
     public synchronized boolean isRequested() {
         return requested;
     }
 
-    /** Whether the state before the step is given up, and that after it not yet there. */
+    /** Returns whether stops are deferred, as they are between a step's first update and its end. */
     public synchronized boolean isCommitted() {
         return committed;
     }
 
     /**
-     * Stops if that is wished and the step can still be given up.
+     * Throws if a stop was requested and the step can still be aborted.
      *
      * @throws RunException of kind {@link FailureKind#STOPPED}
      */
@@ -62,21 +62,21 @@ public final class StopSignal {
     }
 
     /**
-     * From now on the step is finished, whatever is wished.
+     * Commits to finishing the step, deferring any later stop request.
      *
-     * @throws RunException of kind {@link FailureKind#STOPPED} if it was wished before
+     * @throws RunException of kind {@link FailureKind#STOPPED} if a stop was requested before the step was committed
      */
     public synchronized void commit() {
         check();
         committed = true;
     }
 
-    /** What is begun now is finished, although it may have been wished to stop. */
+    /** Commits to finishing the work that follows, even if a stop was already requested. */
     public synchronized void finish() {
         committed = true;
     }
 
-    /** The step is over: the state is whole again. */
+    /** Allows stopping again, once the step is over and the state is consistent. */
     public synchronized void release() {
         committed = false;
     }

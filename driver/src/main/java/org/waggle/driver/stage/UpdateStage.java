@@ -19,20 +19,20 @@ import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.optimizer.OptimizerShard;
 
 /**
- * Update: each shard of the gradient meets its shard of the weights, and AdamW makes the next version. The old version
- * is released only when the new one is there.
+ * Zips each gradient shard with its state shard and applies AdamW. The old version is released only after the new one
+ * is materialized.
  */
 public final class UpdateStage {
     private static final String CHECKPOINT_ALL = "spark.checkpoint.checkpointAllMarkedAncestors";
 
     private final RunContext context;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public UpdateStage(RunContext context) {
         this.context = context;
     }
 
-    /** The next version of all policies; waits for it, and releases the old one. */
+    /** Computes the next version of all policies, waits for it, and releases the old one. */
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
         context.stop().commit();
         StateHolding holding = context.holding();
@@ -104,7 +104,7 @@ public final class UpdateStage {
         return next;
     }
 
-    /** Policies whose state is the given one, at the next version; the old state is released. */
+    /** Persists the given state as the next version, and releases the old one. */
     private Policies replace(Policies old, JavaRDD<StateShard> state) {
         Policies next = keep(old.version() + 1, old.momentUpdates() + 1, state).withReference(old.reference());
         release(old);
@@ -112,8 +112,8 @@ public final class UpdateStage {
     }
 
     /**
-     * Policies at a version whose moments have seen a number of updates, computed and kept by Spark: the state without
-     * lineage, the weights once, as they follow from it.
+     * Materializes and persists a version of the policies. The optimizer state's lineage is truncated. The compute
+     * weights get one replica, because they can be derived from that state.
      */
     public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
         StateHolding holding = context.holding();

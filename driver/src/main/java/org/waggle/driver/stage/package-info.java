@@ -1,4 +1,4 @@
-/** The stages of a step, each a few Spark transformations around a worker that knows no Spark. */
+/** The stages of a step. Each wraps a Spark-independent worker in a few Spark transformations. */
 @NullMarked
 package org.waggle.driver.stage;
 

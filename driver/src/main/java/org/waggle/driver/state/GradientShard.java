@@ -17,19 +17,19 @@ public final class GradientShard implements Serializable {
     private final @Nullable Ticket ticket;
 
     /**
-     * A part of a gradient.
+     * Creates a part from a buffer.
      *
-     * @param lane lane that computed it; lanes are added in this order
-     * @param values [shard length], not to be changed; may be memory of libtorch that lives no longer than the lane's
-     *     task, or than its {@link Handover}
-     * @param transport how it travels
-     * @param sums what the lane has to report; only in the first shard of a node
+     * @param lane lane that computed it; parts are summed in lane order
+     * @param values [shard length], not to be modified; may be libtorch memory that is valid only as long as the lane's
+     *     task or its {@link Handover}
+     * @param transport its encoding in the shuffle
+     * @param sums the lane's metrics; only in a node's first shard
      */
     public GradientShard(int lane, FloatBuffer values, GradientTransport transport, WeightedSums sums) {
         this(lane, () -> values, transport, sums);
     }
 
-    /** The same of values that may lie anywhere. */
+    /** Creates a part from values in host or device memory. */
     public GradientShard(int lane, GradientValues values, GradientTransport transport, WeightedSums sums) {
         this(lane, values, transport, sums, null);
     }
@@ -68,12 +68,12 @@ public final class GradientShard implements Serializable {
         }
     }
 
-    /** The same part, of which only a ticket travels. */
+    /** Returns this part, marked to be serialized as only a ticket. */
     GradientShard travellingAs(Ticket ticket) {
         return new GradientShard(lane, values, transport, sums, ticket);
     }
 
-    /** What travels in its place; null if it travels itself. */
+    /** Returns the ticket that is serialized in place of this part, or null if the values are serialized. */
     public @Nullable Ticket ticket() {
         return ticket;
     }
@@ -83,22 +83,22 @@ public final class GradientShard implements Serializable {
         return lane;
     }
 
-    /** The values, [shard length], from their beginning. */
+    /** Returns a buffer positioned at the first value, [shard length]. */
     public FloatBuffer values() {
         return values.floats().duplicate();
     }
 
-    /** The same where they are held. */
+    /** Returns the values without copying them from their device. */
     GradientValues held() {
         return values;
     }
 
-    /** How it travels. */
+    /** Returns the part's encoding in the shuffle. */
     public GradientTransport transport() {
         return transport;
     }
 
-    /** What the lane has to report. */
+    /** Returns the lane's metrics. */
     public WeightedSums sums() {
         return sums;
     }

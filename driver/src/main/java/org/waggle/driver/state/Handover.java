@@ -9,19 +9,19 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Lets gradients of one update stay in the memory that they were computed in, where all tasks run in one process: the
- * shuffle carries tickets, and whoever receives one redeems it for the shard.
+ * Passes one update's gradients by reference when all tasks run in one process. The shuffle carries only tickets, which
+ * the receiving tasks redeem for the shards.
  *
- * @param number names it in this process
+ * @param number identifies the handover within this process
  */
 public record Handover(long number) implements Serializable {
-    /** Nothing stays: parts travel by the shuffle. */
+    /** The no-op handover, with which gradients are serialized through the shuffle. */
     public static final Handover TRAVELLING = new Handover(0);
 
     private static final AtomicLong NUMBERS = new AtomicLong();
     private static final Map<Long, Desk> DESKS = new ConcurrentHashMap<>();
 
-    /** What a shuffle carries in place of a shard. */
+    /** The handle that a shuffle carries in place of a shard. */
     public record Ticket(long handover, int lane, int shard) implements Serializable {}
 
     private record Desk(Map<Ticket, GradientShard> shards, Queue<Runnable> owners) {
@@ -30,7 +30,7 @@ public record Handover(long number) implements Serializable {
         }
     }
 
-    /** A new one, which the caller finishes. */
+    /** Opens a handover, which the caller must finish. */
     public static Handover begin() {
         Handover handover = new Handover(NUMBERS.incrementAndGet());
         DESKS.put(handover.number, new Desk());
@@ -42,10 +42,10 @@ public record Handover(long number) implements Serializable {
     }
 
     /**
-     * Leaves a lane's part of a shard here.
+     * Registers a lane's part of a shard.
      *
      * @param shard partition of the state
-     * @return the part as it goes on: as a ticket, or itself if nothing stays
+     * @return the part to shuffle: one serialized as a ticket, or {@code part} itself for {@code TRAVELLING}
      */
     public GradientShard leave(int shard, GradientShard part) {
         if (isTravelling()) {
@@ -57,7 +57,7 @@ public record Handover(long number) implements Serializable {
         return left;
     }
 
-    /** Frees the memory of what was left, as soon as it is finished; at once if nothing stays. */
+    /** Runs an action that frees gradient memory when this handover finishes, or immediately for {@code TRAVELLING}. */
     public void freeing(Runnable owner) {
         if (isTravelling()) {
             owner.run();
@@ -67,8 +67,8 @@ public record Handover(long number) implements Serializable {
     }
 
     /**
-     * Frees what was left, when the update that it was for is done. After a failure it isn't to be called: tasks may
-     * still be reading, and the process is about to end.
+     * Frees the registered gradients after their update. Do not call this after a failure: tasks may still be reading
+     * them, and the process is about to exit.
      */
     public void finish() {
         if (isTravelling()) {
@@ -79,7 +79,7 @@ public record Handover(long number) implements Serializable {
         desk.owners().forEach(Runnable::run);
     }
 
-    /** The shard that was left for a ticket; once, since whoever adds shards may do so in place. */
+    /** Returns a ticket's shard. A ticket is valid only once, because shards may be summed in place. */
     public static GradientShard redeem(Ticket ticket) {
         GradientShard left = desk(ticket.handover()).shards().remove(ticket);
         return Objects.requireNonNull(left, "The gradient ticket was already redeemed");

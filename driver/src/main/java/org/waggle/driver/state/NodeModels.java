@@ -6,10 +6,10 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * The models of all nodes without their weights, as they are broadcast.
+ * The models of all nodes without their weights, for broadcasting.
  *
- * @param specs in the order of the nodes
- * @param bases where the weights lie that an adapter is added to, in the order of the nodes
+ * @param specs in node order
+ * @param bases the sources of the adapters' base weights, in node order
  */
 public record NodeModels(List<ModelSpec> specs, List<InitialWeights> bases) implements Serializable {
     /** Copies the lists. */

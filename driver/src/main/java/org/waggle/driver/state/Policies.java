@@ -7,11 +7,11 @@ import org.apache.spark.api.java.JavaRDD;
 
 /**
  * The policies of all nodes at one version: immutable RDDs whose partition {@code node · shards + shard} is one shard
- * of one node. Central training is a swarm of one node.
+ * of one node. Ordinary training is a swarm of one node.
  *
- * @param version updates that the weights have seen since the run began
- * @param momentUpdates updates that the moments have seen since the phase began
- * @param weights in the type that computing needs; what rollout and gradient gather
+ * @param version number of updates since the run began
+ * @param momentUpdates number of updates to the optimizer moments since the phase began
+ * @param weights the weights in compute precision, which the rollout and gradient stages gather
  * @param optimizer float32 master weights and moments
  * @param reference weights of the reference policy, if the phase has one
  */
@@ -22,17 +22,17 @@ public record Policies(
         JavaRDD<StateShard> optimizer,
         Optional<JavaRDD<WeightShard>> reference) {
 
-    /** The same policies with a reference. */
+    /** Returns these policies with the reference policy replaced. */
     public Policies withReference(Optional<JavaRDD<WeightShard>> other) {
         return new Policies(version, momentUpdates, weights, optimizer, other);
     }
 
-    /** Tells one reference from another within a session; 0 if there is none. */
+    /** Returns an id of the reference policy that is unique within the session, or 0 if there is none. */
     public long referenceVersion() {
         return reference.map(weights -> (long) weights.id()).orElse(0L);
     }
 
-    /** What the gradient of an objective gathers: the policy, and the reference if there is one. */
+    /** Returns the weights that the gradient stage gathers: the policy's, then the reference's if there is one. */
     public List<JavaRDD<WeightShard>> withReferenceWeights() {
         List<JavaRDD<WeightShard>> models = new ArrayList<>(List.of(weights));
         reference.ifPresent(models::add);

@@ -18,15 +18,15 @@ public final class ReducedShard implements Serializable {
     private final Partial partial;
 
     /**
-     * What the driver needs of a shard.
+     * A shard's summary for the driver.
      *
      * @param squaredNorm sum of squares of the shard's values, added in order in float64
      * @param firstBad index in the shard of the first value that is NaN or infinite, -1 for none
-     * @param sums what the lanes had to report
+     * @param sums the lanes' metrics
      */
     public record Partial(int index, double squaredNorm, int firstBad, WeightedSums sums) implements Serializable {}
 
-    /** A reduced shard as it was; the values are owned by it from now on. */
+    /** Wraps values that are already summed, and takes ownership of them. */
     public ReducedShard(GradientValues values, Partial partial) {
         this.values = values;
         this.partial = partial;
@@ -50,13 +50,13 @@ public final class ReducedShard implements Serializable {
         FloatBuffer values = inPlace ? ordered.get(0).values() : FloatBuffer.allocate(length);
         double squares = add(values, ordered.stream().map(GradientShard::values).toList());
         ordered.stream().skip(1).forEach(GradientShard::release);
-        // A square of a float is no large double: the sum is finite if and only if all values are.
+        // Squared floats cannot overflow a double, so the sum is finite exactly if all values are.
         int firstBad = Double.isFinite(squares) ? -1 : firstBad(values);
         return new ReducedShard(() -> values, new Partial(index, squares, firstBad, sums(ordered)));
     }
 
     /**
-     * The same on the device that the parts lie on, into the first one.
+     * Sums the parts on their device, in place into the first one.
      *
      * @param parts one part from each lane that had work, at least one
      */
@@ -80,7 +80,9 @@ public final class ReducedShard implements Serializable {
         return sums;
     }
 
-    /** Returns the sum of squares. By way of small arrays, which stay in the processor's cache. */
+    /**
+     * Sums the parts into {@code values}, in chunks that fit the CPU cache, and returns the result's sum of squares.
+     */
     private static double add(FloatBuffer values, List<FloatBuffer> parts) {
         float[] sum = new float[PIECE];
         float[] piece = new float[PIECE];
@@ -98,7 +100,7 @@ public final class ReducedShard implements Serializable {
         return squares;
     }
 
-    /** With one index for both arrays: else the compiler doesn't vectorise. */
+    /** Uses one index for both arrays, without which the JIT compiler does not vectorize the loop. */
     private static void add(float[] sum, float[] piece) {
         for (int i = 0; i < PIECE; i++) {
             sum[i] += piece[i];
@@ -114,17 +116,17 @@ public final class ReducedShard implements Serializable {
         return -1;
     }
 
-    /** The gradient, [shard length], from its beginning; not to be changed. */
+    /** Returns the gradient, positioned at its first value, [shard length]. It must not be modified. */
     public FloatBuffer values() {
         return values.floats().duplicate();
     }
 
-    /** The same where they are held. */
+    /** Returns the gradient without copying it from its device. */
     public GradientValues held() {
         return values;
     }
 
-    /** What the driver needs of it. */
+    /** Returns the shard's summary for the driver. */
     public Partial partial() {
         return partial;
     }

@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * How the flat vectors of all nodes are cut: shard {@code node · shards + i} is the i-th of equal runs of its node's
- * vector, the last ones shorter or empty.
+ * Splits the flat vectors of all nodes into shards. Shard {@code node · shards + i} is the i-th equal-sized slice of
+ * its node's vector; the last slices may be shorter or empty.
  *
  * @param parameters number of parameters of each node, [nodes]
- * @param shards shards of each node
+ * @param shards shards per node
  */
 public record ShardCut(long[] parameters, int shards) implements Serializable {
-    /** The cut of models. */
+    /** Splits each model into the given number of shards. */
     public static ShardCut of(List<ModelSpec> specs, int shards) {
         return new ShardCut(specs.stream().mapToLong(ModelSpec::parameters).toArray(), shards);
     }
@@ -24,7 +24,7 @@ public record ShardCut(long[] parameters, int shards) implements Serializable {
         return shard / shards;
     }
 
-    /** Place of a shard among those of its node. */
+    /** Returns a shard's index within its node. */
     public int inNode(int shard) {
         return shard % shards;
     }

@@ -13,19 +13,19 @@ import org.waggle.executor.optimizer.GradientValues;
 import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.optimizer.TrainedShard;
 
-/** How a session holds the trainer's state from one update to the next. */
+/** A strategy for storing the training state between updates. */
 public sealed interface StateHolding extends Serializable {
     /**
-     * In the memory of whoever runs the session's tasks.
+     * Returns the strategy that keeps the state in the host memory of the processes that run tasks.
      *
-     * @param transport how gradients travel
+     * @param transport the encoding of gradients in the shuffle
      */
     static StateHolding inMemory(JavaSparkContext spark, GradientTransport transport) {
         boolean runsTasksOnce = spark.isLocal() && !spark.master().contains(",");
         return runsTasksOnce ? new InOneProcess(transport) : new OnExecutors();
     }
 
-    /** A shard, however it was made, as it is held from now on. */
+    /** Moves a newly created shard to where this strategy stores it. */
     default StateShard hold(StateShard shard) {
         return shard;
     }
@@ -40,10 +40,10 @@ public sealed interface StateHolding extends Serializable {
         return values;
     }
 
-    /** The weights of a shard for computing in a type. */
+    /** Returns a shard's weights in the given compute precision. */
     WeightShard weights(StateShard shard, Precision precision);
 
-    /** How the parts of one gradient come to who adds them. */
+    /** Returns the handover that carries the parts of one gradient to the tasks that sum them. */
     Handover handover();
 
     /**
@@ -60,14 +60,14 @@ public sealed interface StateHolding extends Serializable {
         return ReducedShard.sum(index, length, parts);
     }
 
-    /** Frees what a garbage collector doesn't, at the end of the session. */
+    /** Frees memory that is not garbage-collected, at the end of the session. */
     default void free() {}
 
     /**
-     * In a single process that runs a task once: an old version is of no use, and nothing has to travel (decisions
-     * 0018, 0032).
+     * Updates in place, in a single process without task retries. There, old versions are never needed and nothing has
+     * to be serialized (decisions 0018, 0032).
      *
-     * @param transport how gradients would travel; what rounds them is done here, too
+     * @param transport the gradient encoding; a lossy one is applied here too, as on a cluster
      */
     record InOneProcess(GradientTransport transport) implements StateHolding {
         @Override
@@ -97,7 +97,8 @@ public sealed interface StateHolding extends Serializable {
     }
 
     /**
-     * In such a process where it computes: nothing comes down but for a checkpoint (decision 0047).
+     * Keeps the state on the GPU, in a single process without task retries. It is copied to the host only for
+     * checkpoints (decision 0047).
      *
      * @param place the GPU
      */
@@ -119,7 +120,10 @@ public sealed interface StateHolding extends Serializable {
             return new WeightShard.OnDevice(precision, shard.index(), held.start(), held.weights());
         }
 
-        /** Kryo writes the values themselves: so a shard that Spark had on a disk meanwhile goes back to its place. */
+        /**
+         * Returns the shard on the GPU. Kryo serializes the values, so a shard that Spark spilled to disk is uploaded
+         * again.
+         */
         private DeviceShard held(StateShard shard) {
             return shard.held() instanceof DeviceShard there ? there : place.hold(shard.index(), shard.values());
         }
@@ -141,7 +145,7 @@ public sealed interface StateHolding extends Serializable {
         }
     }
 
-    /** On executors, any of which may be lost: versions are immutable, so that Spark can make them again. */
+    /** Keeps the state on executors, which may be lost. Versions are immutable, so that Spark can retry tasks. */
     record OnExecutors() implements StateHolding {
         @Override
         public OptimizerShard next(StateShard shard) {

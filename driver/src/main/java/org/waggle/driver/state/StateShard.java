@@ -8,8 +8,8 @@ import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.optimizer.TrainedShard;
 
 /**
- * One shard of the trainer's state: float32 master weights with their moments. Not changed once made, except by whoever
- * takes it to make the next version of it.
+ * One shard of the training state: float32 master weights and their optimizer moments. Immutable, unless a caller takes
+ * ownership to update it in place.
  */
 public final class StateShard implements Serializable {
     private final int index;
@@ -18,11 +18,11 @@ public final class StateShard implements Serializable {
     private transient boolean taken;
 
     /**
-     * A shard.
+     * Creates a shard.
      *
      * @param index partition of the state, counted over all nodes
-     * @param updates updates that the moments have seen
-     * @param values weights and moments; not to be changed from now on
+     * @param updates number of updates accumulated in the moments
+     * @param values weights and moments, which the caller must no longer modify
      */
     public StateShard(int index, long updates, TrainedShard values) {
         this.index = index;
@@ -35,18 +35,18 @@ public final class StateShard implements Serializable {
         return held instanceof OptimizerShard ? ShardCodec.STATE.proxy(this) : this;
     }
 
-    /** A shard at the beginning of a phase: these weights, no moments. */
+    /** Returns a shard with these weights and zero moments, for the start of a phase. */
     public static StateShard fresh(int index, long start, float[] weights) {
         return new StateShard(index, 0, OptimizerShard.fresh(start, weights));
     }
 
-    /** The weights for computing in a type; in float32 the master weights themselves. */
+    /** Returns the weights in the given compute precision. In float32, they share the master weights' array. */
     public WeightShard weights(Precision precision) {
         OptimizerShard values = values();
         return WeightShard.of(precision, index, values.start(), values.weights());
     }
 
-    /** The same, without an array of its own. */
+    /** Returns a view of the master weights in the given precision, without copying them. */
     public WeightShard view(Precision precision) {
         OptimizerShard values = values();
         return WeightShard.view(precision, index, values.start(), values.weights());
@@ -57,22 +57,22 @@ public final class StateShard implements Serializable {
         return index;
     }
 
-    /** Updates that the moments have seen. */
+    /** Returns the number of updates accumulated in the moments. */
     public long updates() {
         return updates;
     }
 
     /**
-     * Weights and moments, to be changed in place by the caller, who alone may use them from now on.
+     * Transfers ownership of the weights and moments to the caller, for an in-place update.
      *
-     * @throws RunException if they were taken before: then they may be half changed
+     * @throws RunException if they were already taken, since they may be partly updated
      */
     public OptimizerShard take() {
         giveAway();
         return values();
     }
 
-    /** As {@link #take}, for who has found the values before. */
+    /** As {@link #take}, for a caller that obtains the values separately. */
     synchronized void giveAway() {
         if (taken) {
             throw new RunException(
@@ -88,7 +88,7 @@ public final class StateShard implements Serializable {
         return held.onHeap();
     }
 
-    /** The same where they are held. */
+    /** Returns the weights and moments without copying them from their device. */
     TrainedShard held() {
         return held;
     }

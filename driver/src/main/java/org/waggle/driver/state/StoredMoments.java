@@ -13,8 +13,8 @@ import org.waggle.executor.model.FloatBytes;
 import org.waggle.executor.optimizer.OptimizerShard;
 
 /**
- * The moments of AdamW in a checkpoint: one file for each shard, named as PyTorch names them; {@code step} is the
- * number of updates that they have seen.
+ * The AdamW moments in a checkpoint: one file per shard, with PyTorch's tensor names. {@code step} is the number of
+ * updates accumulated in them.
  *
  * @param hadoop Hadoop's settings
  * @param folder folder of the checkpoint
@@ -45,10 +45,9 @@ public record StoredMoments(SerializableStorage hadoop, String folder, List<Stri
     }
 
     /**
-     * A shard with its stored moments.
+     * Reads a shard's moments and combines them with the given weights.
      *
-     * @param start place of its first value in its node's vector
-     * @param weights its weights
+     * @param start offset of the shard in its node's vector
      */
     public StateShard read(int shard, long start, float[] weights) {
         Path path = new Path(folder, name(shard));

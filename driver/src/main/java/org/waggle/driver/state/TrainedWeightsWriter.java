@@ -15,7 +15,7 @@ import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.ModelSpec;
 
-/** Writes what is trained of a model in the order of its flat vector, as {@link StoredWeights#of} reads it. */
+/** Writes a model's trainable weights in flat-vector order, in the format that {@link StoredWeights#of} reads. */
 public final class TrainedWeightsWriter implements Closeable {
     private final WeightFilesWriter model;
     private final WeightFilesWriter critic;
@@ -30,7 +30,7 @@ public final class TrainedWeightsWriter implements Closeable {
     }
 
     /**
-     * Begins the files of a model.
+     * Opens a model's weight files for writing.
      *
      * @param checkpoint folder of the checkpoint
      * @param folder the model's folder within it
@@ -64,7 +64,7 @@ public final class TrainedWeightsWriter implements Closeable {
         critic.write(bytes);
     }
 
-    /** Closes the files for good. */
+    /** Appends the frozen tensors, completes the files and returns them with their checksums. */
     public List<ChecksummedFile> finish() {
         frozen.copyTo(model);
         List<ChecksummedFile> files = new ArrayList<>(model.finish());

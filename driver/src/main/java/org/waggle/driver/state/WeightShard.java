@@ -9,15 +9,15 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.WeightSource;
 
-/** One shard of the flat weight vectors of all nodes, for computing in a type. */
+/** One shard of a node's flat weight vector, in compute precision. */
 public sealed interface WeightShard extends Serializable {
-    /** Values handed over at once. */
+    /** Number of values passed to a sink per call. */
     int PIECE = 1 << 17;
 
-    /** Partition of the state that it is, counted over all nodes. */
+    /** Returns the shard's partition index, counted over all nodes. */
     int index();
 
-    /** Place of the first value in the node's flat vector. */
+    /** Returns the index of the first value in the node's flat vector. */
     long offset();
 
     /** Number of values. */
@@ -33,15 +33,15 @@ public sealed interface WeightShard extends Serializable {
     WeightShard copy();
 
     /**
-     * Writes some of the weights, little-endian and in the type that computing needs.
+     * Writes a range of the weights, little-endian and in compute precision.
      *
-     * @param target takes {@code count} values from its position on, which stays where it is
+     * @param target receives {@code count} values at its position, which is not advanced
      */
     void copyTo(ByteBuffer target, int from, int count);
 
     /**
-     * Hands all weights over, in pieces that are small beside a shard, on all processors: the lanes that share them
-     * wait for them.
+     * Passes all weights to the sink in small chunks. Uses all CPU cores, because the lanes that share the weights are
+     * waiting for them.
      */
     default void giveTo(WeightSource.Sink sink) {
         IntStream.range(0, (length() + PIECE - 1) / PIECE)
@@ -57,9 +57,9 @@ public sealed interface WeightShard extends Serializable {
     }
 
     /**
-     * A shard; the array is owned by it from now on.
+     * Creates a shard that takes ownership of the array.
      *
-     * @param values weights, rounded to the nearest where the precision has fewer digits
+     * @param values weights, rounded to nearest if the precision is lower than float32
      */
     static WeightShard of(Precision precision, int index, long offset, float[] values) {
         return switch (precision) {
@@ -81,8 +81,7 @@ public sealed interface WeightShard extends Serializable {
     }
 
     /**
-     * A shard whose master weights lie on a device, where a policy takes them from; they come down for whoever else
-     * asks.
+     * A shard whose master weights are on a device. A policy copies them there directly; other readers get a host copy.
      *
      * @param master float32 weights, [length]
      */
@@ -179,7 +178,7 @@ public sealed interface WeightShard extends Serializable {
     }
 
     /**
-     * A shard in bfloat16, which is rounded whenever it is asked for.
+     * A bfloat16 view that rounds the master weights on every read.
      *
      * @param master float32 weights, [length]
      */
@@ -209,7 +208,7 @@ public sealed interface WeightShard extends Serializable {
             return WeightShard.of(Precision.BFLOAT16, index, offset, master);
         }
 
-        /** Half of the bytes travel. */
+        /** Serializes the rounded values, which take half the bytes. */
         private Object writeReplace() {
             return ShardCodec.WEIGHTS.proxy(this);
         }

@@ -3,9 +3,9 @@ package org.waggle.driver.store;
 import java.util.List;
 
 /**
- * Which updates a row of the table of samples says it was consumed by.
+ * The updates that consumed a sample, according to its row in the rollouts table.
  *
- * @param node index of the policy that wrote it
+ * @param node index of the policy that generated it
  * @param group name of its group
  * @param sample its index within the group
  * @param updates numbers of the node's optimizer updates, from 1; empty if it wasn't selected

@@ -20,7 +20,11 @@ import org.waggle.common.storage.Storage;
 final class ParquetRows {
     private ParquetRows() {}
 
-    /** @param rows each writes the columns of the schema, in order; taken once */
+    /**
+     * Writes the rows, replacing any existing file.
+     *
+     * @param rows each writes the schema's columns in order; iterated once
+     */
     static void write(Storage storage, Path file, MessageType schema, Iterator<Consumer<RowConsumer>> rows) {
         storage.replaceBy(file, path -> {
             Configuration configuration = storage.configuration(path);

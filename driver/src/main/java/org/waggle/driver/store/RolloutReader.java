@@ -23,7 +23,7 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/** Reads a few samples for people, without Spark. */
+/** Reads samples from the rollouts table without Spark, for display and verification. */
 public final class RolloutReader {
     private static final String UPDATES = "updates";
     private static final String LIST = "list";
@@ -41,10 +41,9 @@ public final class RolloutReader {
     }
 
     /**
-     * Some samples of a step, of as many groups as there are, in an order that does not depend on how the rows lie in
-     * files.
+     * Returns samples of a step from as many different groups as possible, in an order independent of the file layout.
      *
-     * @param limit largest number of samples, at least 0
+     * @param limit maximum number of samples, at least 0
      */
     public List<StoredSample> samples(int step, int limit) {
         List<StoredSample> samples = new ArrayList<>();

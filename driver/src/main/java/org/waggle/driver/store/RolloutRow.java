@@ -11,10 +11,10 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.data.TokenTrace;
 
 /**
- * One completion as a row.
+ * One completion as a row of the rollouts table.
  *
  * @param rollout its group
- * @param place its place in the group, from 0
+ * @param place its index in the group, from 0
  */
 record RolloutRow(ScoredRollout rollout, int place) {
     /** Writes the columns of {@link RolloutTable#SCHEMA}, in that order. */
@@ -83,7 +83,7 @@ record RolloutRow(ScoredRollout rollout, int place) {
         return channels;
     }
 
-    /** Not a number for none. */
+    /** Returns the mean, or NaN for an empty array. */
     private static double mean(float[] values) {
         double sum = 0;
         for (float value : values) {

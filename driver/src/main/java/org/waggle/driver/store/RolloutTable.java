@@ -12,14 +12,14 @@ import org.apache.parquet.schema.Type;
 import org.waggle.common.storage.Storage;
 
 /**
- * The table of samples: a folder for each step, {@code step=000012/part-00003.parquet}, one row for each completion.
+ * The rollouts table, with one row per completion and one folder per step: {@code step=000012/part-00003.parquet}.
  *
- * @param storage where it lies
  * @param root its folder, which need not exist
  */
 public record RolloutTable(Storage storage, Path root) {
     /**
-     * The columns in a file; the step, a whole number, is the partition. Advantage is missing where none was estimated.
+     * The schema of each file. The integer {@code step} is the partition column. The advantage is null if none was
+     * estimated.
      */
     static final MessageType SCHEMA = MessageTypeParser.parseMessageType("""
             message rollout {
@@ -73,7 +73,7 @@ public record RolloutTable(Storage storage, Path root) {
         return SCHEMA.getFields().stream().map(Type::getName).toList();
     }
 
-    /** A query that gives its rows, for Spark's SQL; with all columns and no row where nothing was sampled. */
+    /** Returns a Spark SQL query for all rows. If nothing was sampled, its result is empty but has all columns. */
     public String query() {
         return steps().isEmpty() ? noRows() : select(SCHEMA);
     }
@@ -87,7 +87,7 @@ public record RolloutTable(Storage storage, Path root) {
                 .formatted(columns, root.toString().replace("`", "``"));
     }
 
-    /** A query that gives a table of samples without a row. */
+    /** Returns a query for an empty table with the rollouts schema. */
     public static String noRows() {
         String columns = SCHEMA.getFields().stream()
                 .map(column -> column.getName() + " " + type(column))
@@ -95,7 +95,7 @@ public record RolloutTable(Storage storage, Path root) {
         return "SELECT row.* FROM (SELECT from_json('{}', '%s, step INT') AS row) WHERE false".formatted(columns);
     }
 
-    /** As Spark reads it. */
+    /** Returns the Spark SQL type of a Parquet column. */
     private static String type(Type column) {
         if (column.isPrimitive()) {
             PrimitiveTypeName name = column.asPrimitiveType().getPrimitiveTypeName();
@@ -122,7 +122,7 @@ public record RolloutTable(Storage storage, Path root) {
         return new Path(folder(step), "part-%05d.parquet".formatted(part));
     }
 
-    /** The steps that have rows, rising. */
+    /** Returns the steps that have rows, in ascending order. */
     public List<Integer> steps() {
         return storage.list(root).stream()
                 .flatMap(status -> step(status).stream())
@@ -138,12 +138,12 @@ public record RolloutTable(Storage storage, Path root) {
                 .toList();
     }
 
-    /** Deletes the rows of later steps, and what is unfinished in them. */
+    /** Deletes the rows of later steps, including partly written files. */
     public void cutAfter(int step) {
         steps().stream().filter(one -> one > step).map(this::folder).forEach(storage::delete);
     }
 
-    /** Deletes the rows of steps up to one. */
+    /** Deletes the rows of all steps up to and including {@code step}. */
     public void cutUpTo(int step) {
         steps().stream().filter(one -> one <= step).map(this::folder).forEach(storage::delete);
     }

@@ -8,15 +8,15 @@ import java.util.stream.StreamSupport;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
 
-/** Writes one file of the table of samples; for use within a task. */
+/** Writes one file of the rollouts table from within a task. */
 public final class RolloutWriter {
     private RolloutWriter() {}
 
     /**
-     * Writes groups to a file, which appears when it is whole; a task that runs again overwrites its own.
+     * Writes groups to a file, which becomes visible only when complete. A retried task overwrites its own file.
      *
-     * @param file one of {@link RolloutTable#part}
-     * @param groups in any order; taken once
+     * @param file a path from {@link RolloutTable#part}
+     * @param groups in any order; iterated once
      */
     public static void write(Storage storage, Path file, Iterator<ScoredRollout> groups) {
         Iterable<ScoredRollout> once = () -> groups;

@@ -43,7 +43,7 @@ final class RowConsumer {
         return field(name, () -> out.addDouble(value));
     }
 
-    /** A number that may be missing: not a number stands for that. */
+    /** Writes a nullable number, where NaN means null. */
     RowConsumer optionalNumber(String name, double value) {
         if (Double.isNaN(value)) {
             column++;
@@ -96,7 +96,7 @@ final class RowConsumer {
         out.endField(name, index);
     }
 
-    /** A repeated field may not be opened for nothing: an empty list is a group without it. */
+    /** Writes a list. Parquet forbids empty fields, so an empty list omits the repeated field. */
     private void list(int length, IntConsumer element) {
         out.startGroup();
         if (length > 0) {

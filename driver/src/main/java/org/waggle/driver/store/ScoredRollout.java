@@ -3,15 +3,15 @@ package org.waggle.driver.store;
 import org.waggle.common.data.ScoredGroup;
 
 /**
- * A scored group with what became of its completions: as many rows of the table as it has completions.
+ * A scored group with its advantages and consuming updates. Each completion becomes one row of the rollouts table.
  *
  * @param run name of the run
  * @param phase name of the phase
- * @param seed seed of the run, from which every draw of the group follows by name
+ * @param seed the run's seed, from which all of the group's random numbers are derived
  * @param group the group and its rewards
- * @param advantages of each token, [completions][tokens]; an inner array may be empty where nothing was estimated
- * @param updates numbers of the optimizer updates that consumed a completion, [completions][updates]; empty inner
- *     arrays where it was not selected
+ * @param advantages per token, [completions][tokens]; an inner array may be empty if none was estimated
+ * @param updates numbers of the optimizer updates that consumed each completion, [completions][updates]; empty for one
+ *     that was not selected
  */
 public record ScoredRollout(
         String run, String phase, long seed, ScoredGroup group, float[][] advantages, int[][] updates) {

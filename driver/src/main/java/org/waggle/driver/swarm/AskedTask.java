@@ -11,10 +11,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 
 /**
- * A task that is asked about strangers' problems on the driver: within its time limit, and where it fails the problem
- * is one that it can't verify. What a stranger says must not end the run.
- *
- * @param guarded the task
+ * Verifies untrusted peers' problems on the driver, with a timeout. If the task fails on a problem, that problem is
+ * rejected as unverifiable, because a peer's input must not end the run.
  */
 record AskedTask(Guarded<Task> guarded) implements Task {
     @Override

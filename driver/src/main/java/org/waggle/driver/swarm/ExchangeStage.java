@@ -29,28 +29,27 @@ import org.waggle.executor.swarm.ExternalScoring;
 import scala.Tuple2;
 
 /**
- * Exchange: nodes look at the groups that they are offered as text, and judge them by their own rewards; then arrival:
- * each node's policy says what it thinks of the tokens of those that it takes.
+ * Processes external groups in two stages. In "exchange", each node rescores the offered text with its own rewards and
+ * accepts some groups. In "arrival", its policy computes the token log-probabilities of the accepted groups.
  */
 final class ExchangeStage {
     private final RunContext context;
     private final Placement placement;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public ExchangeStage(RunContext context) {
         this.context = context;
         this.placement = Placement.on(context.spark().getConf(), context.recipe());
     }
 
     /**
-     * What became of a node's offers.
+     * The result of examining the groups offered to a node.
      *
-     * @param node the node
-     * @param taken the groups that it trains on, by their place among what it was offered
-     * @param offered number of groups that reached it
-     * @param bytes what they took on their way
-     * @param examined number of groups that it looked at
-     * @param rejected those of them that can't be trained on, by their place
+     * @param taken indices of the offered groups that it trains on
+     * @param offered number of groups that it received
+     * @param bytes their serialized size
+     * @param examined number of groups that it examined
+     * @param rejected the reasons why examined groups cannot be trained on, by index
      */
     public record Report(
             int node,
@@ -72,14 +71,14 @@ final class ExchangeStage {
     }
 
     /**
-     * External groups, kept by Spark until closed.
+     * Accepted external groups, cached by Spark until closed.
      *
-     * @param batches Arrow batches of scored groups, named as their receiver's
-     * @param reports what became of each node's offers
-     * @param judged what they were made of, to be closed with them
+     * @param batches Arrow batches of scored groups, with group ids of the receiving node
+     * @param reports the result for each node
+     * @param judged the parent RDD of the batches, which is released with them
      */
     public record Taken(JavaRDD<ArrowBatch> batches, List<Report> reports, JavaRDD<?> judged) implements AutoCloseable {
-        /** What the driver knows of the groups, in the order of their ids. */
+        /** Collects the groups' summaries on the driver, sorted by id. */
         public List<GroupSummary> summaries() {
             return ScoreStage.summaries(batches);
         }
@@ -94,11 +93,11 @@ final class ExchangeStage {
     }
 
     /**
-     * Lets each node take some of what it is offered.
+     * Rescores the offered groups and selects those that each node trains on.
      *
-     * @param workers what each node takes, [nodes]
-     * @param offers what each node is offered, a partition each, [nodes]
-     * @return judged groups, whose tokens no policy has looked at
+     * @param workers each node's exchange worker, [nodes]
+     * @param offers the offered groups, one partition per node
+     * @return the scored groups, still without the receivers' log-probabilities
      */
     public Taken exchange(List<ExchangeWorker> workers, JavaRDD<Offered> offers) {
         Broadcast<NodeModels> models = context.nodes();
@@ -122,9 +121,9 @@ final class ExchangeStage {
     }
 
     /**
-     * Lets each node's policy look at the groups that it takes. Lazy, but kept once computed.
+     * Computes each node's token log-probabilities for its accepted groups. Lazy, and cached once computed.
      *
-     * @param taken what {@link #exchange} returned; closed with the result
+     * @param taken the result of {@link #exchange}; closed with this method's result
      */
     public Taken arrival(ExternalScoring arrival, Taken taken, Policies policies) {
         GatherRdd.Lanes lanes = context.lanes();

@@ -7,13 +7,13 @@ import org.waggle.common.spi.Draw;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
- * What became of the rounds so far, also of those before a resume.
+ * The results of past rounds, including those before a resume.
  *
  * @param nodes number of nodes of the run
  * @param lines metrics of all steps so far
  */
 record History(int nodes, Supplier<List<MetricsLine>> lines) {
-    /** The rounds of a node in a phase, the first one first. */
+    /** Returns a node's rounds in a phase, oldest first. */
     List<Draw.Round> rounds(PhaseRecipe phase, String node) {
         String own = "node/" + node + "/";
         String reward = nodes == 1 ? "reward/mean" : own + "reward/mean";

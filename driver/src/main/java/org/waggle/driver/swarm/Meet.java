@@ -19,7 +19,7 @@ import org.waggle.driver.phase.Exchange.Run;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.swarm.OffPolicy;
 
-/** Jobs meet in a folder. */
+/** Exchanges rollouts between independent jobs through a shared folder. */
 @Doc("Independent jobs exchange rollouts asynchronously as signed files in a shared folder. Received groups"
         + " are validated.")
 public record Meet(
@@ -75,7 +75,7 @@ public record Meet(
                 + " exchange.")
         String replay)
         implements Sharing, SwarmRules {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Meet {
         Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);
         Check.that(!path.isBlank(), "path", "''", "must be a folder that all jobs of the swarm can write to");

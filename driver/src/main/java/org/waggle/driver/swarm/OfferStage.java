@@ -18,20 +18,20 @@ import org.waggle.driver.stage.Batches;
 import org.waggle.driver.stage.RunContext;
 import scala.Tuple2;
 
-/** Groups as text, on their way from who drew them to who looks at them. */
+/** Transfers groups, as text, from the nodes that sampled them to the nodes that examine them. */
 final class OfferStage {
     private final RunContext context;
 
-    /** The stage of a run. */
+    /** Creates the stage for a run. */
     public OfferStage(RunContext context) {
         this.context = context;
     }
 
     /**
-     * What one node looks at; the partition has the node's index.
+     * The groups offered to one node. The partition index is the node's index.
      *
-     * @param groups in the order in which it looks
-     * @param bytes what they took on their way
+     * @param groups in the order in which they are examined
+     * @param bytes their serialized size
      */
     public record Offered(List<SharedGroup> groups, long bytes) {
         private static Offered of(Iterator<ArrowBatch> arrived) {
@@ -53,8 +53,8 @@ final class OfferStage {
     /**
      * Shuffles groups from node to node. Lazy.
      *
-     * @param offers the groups that each node looks at, in that order, [nodes]
-     * @param withLogp whether summed log-probabilities go along
+     * @param offers the groups that each node examines, in order, [nodes]
+     * @param withLogp whether to include summed log-probabilities
      * @param drawn Arrow batches of the scored groups of all nodes
      */
     public JavaRDD<Offered> shuffled(List<List<GroupId>> offers, boolean withLogp, JavaRDD<ArrowBatch> drawn) {
@@ -68,9 +68,9 @@ final class OfferStage {
     }
 
     /**
-     * Brings groups that the driver has to the nodes. Lazy.
+     * Sends groups from the driver to the nodes. Lazy.
      *
-     * @param offers the groups that each node looks at, in that order, [nodes]
+     * @param offers the groups that each node examines, in order, [nodes]
      */
     public JavaRDD<Offered> brought(List<List<SharedGroup>> offers) {
         List<ArrowBatch> batches = offers.stream().map(SharedGroupCodec::encode).toList();
@@ -79,9 +79,9 @@ final class OfferStage {
     }
 
     /**
-     * The groups of each node as it shares them, at the driver, [nodes]: text only, in the order of their problems.
+     * Collects each node's groups on the driver in their shared, text-only form, in problem order, [nodes].
      *
-     * @param withLogp whether summed log-probabilities go along
+     * @param withLogp whether to include summed log-probabilities
      * @param drawn Arrow batches of the scored groups of all nodes
      */
     public List<List<SharedGroup>> shared(boolean withLogp, JavaRDD<ArrowBatch> drawn) {
@@ -93,7 +93,7 @@ final class OfferStage {
         return shared;
     }
 
-    /** What the tasks that hold the groups send. */
+    /** Converts scored groups to their shared form, in the tasks that hold them. */
     private record Sender(List<String> names, boolean withLogp) implements Serializable {
         Iterator<Tuple2<Integer, ArrowBatch>> send(Iterator<ArrowBatch> batches, List<List<GroupId>> wanted) {
             List<Tuple2<Integer, SharedGroup>> sent = new ArrayList<>();

@@ -28,8 +28,8 @@ import org.waggle.driver.swarm.ExchangeStage.Taken;
 import org.waggle.driver.swarm.OfferStage.Offered;
 
 /**
- * Jobs that meet in a folder. The driver publishes and draws, a node after the other: it has the key, and what crosses
- * it is text, bounded by the recipe's limits.
+ * Peers in other jobs, reached through a shared folder. The driver holds the signing key, so it publishes and fetches
+ * the groups, one node at a time. Only text passes through it, bounded by the recipe's limits.
  */
 final class OtherJobs implements Peers {
     private final Meet meet;
@@ -48,7 +48,7 @@ final class OtherJobs implements Peers {
     /**
      * Joins a swarm with every node of a run.
      *
-     * @param run keeps the record of what was drawn
+     * @param run its folder stores the record of the fetched groups
      */
     static OtherJobs join(RunContext context, Meet meet, Run run) {
         Identity identity = Identity.in(Path.of(meet.identity()));
@@ -79,7 +79,8 @@ final class OtherJobs implements Peers {
     }
 
     /**
-     * What a node takes problems of: its own task; and the one that evaluations ask, whose held-out ones it refuses.
+     * Returns the tasks that verify a node's incoming problems: its own, and the evaluation task if that is of the same
+     * kind, so that held-out problems are rejected.
      */
     private static Map<String, List<Task>> tasks(RunContext context, int node) {
         Task own = context.nodeRecipes().get(node).task();
@@ -91,7 +92,7 @@ final class OtherJobs implements Peers {
         return Map.of(kind(own), asked);
     }
 
-    /** What jobs with the same kind of task call it. */
+    /** Returns the name that identifies a task's type across jobs. */
     private static String kind(Task task) {
         return task.getClass().getSimpleName();
     }
@@ -114,7 +115,7 @@ final class OtherJobs implements Peers {
         return stage.brought(found.stream().map(OtherJobs::groups).toList());
     }
 
-    /** The groups of a draw, by senders whom no other job has. */
+    /** Returns the fetched groups, with each sender's name prefixed by its peer to make it unique across jobs. */
     private static List<SharedGroup> groups(Drawn drawn) {
         return drawn.groups().stream()
                 .map(taken -> taken.group()

@@ -17,12 +17,12 @@ import org.waggle.driver.swarm.ExchangeStage.Report;
 import org.waggle.driver.swarm.ExchangeStage.Taken;
 import org.waggle.driver.swarm.OfferStage.Offered;
 
-/** The nodes of the same run, whose groups of the same round are shuffled among each other. */
+/** Peers that are nodes of the same run. They exchange each round's groups through a Spark shuffle. */
 final class OwnNodes implements Peers {
     private final RunContext context;
     private final OfferStage stage;
 
-    /** The nodes of a run. */
+    /** Creates the peers for a run's nodes. */
     public OwnNodes(RunContext context) {
         this.context = context;
         this.stage = new OfferStage(context);
@@ -36,7 +36,7 @@ final class OwnNodes implements Peers {
                 drawn.batches());
     }
 
-    /** The groups of this round that a node looks at, in a seeded uniform order; none where it is frozen. */
+    /** Returns the groups that a node examines in this round, in seeded random order; none for a frozen node. */
     private List<GroupId> offers(NodeDecisions decisions, Sharing sharing, int node, List<GroupSummary> drawn) {
         if (!decisions.receives(node)) {
             return List.of();

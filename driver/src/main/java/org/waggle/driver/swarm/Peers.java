@@ -7,20 +7,20 @@ import org.waggle.driver.stage.ScoreStage.Scored;
 import org.waggle.driver.swarm.ExchangeStage.Taken;
 import org.waggle.driver.swarm.OfferStage.Offered;
 
-/** Who shares groups with the nodes of a run. */
+/** The peers that share groups with a run's nodes. */
 interface Peers extends AutoCloseable {
     /**
-     * What each node looks at in a round, a partition each, [nodes]; nothing for a node that wants nothing.
+     * Returns the groups offered in a round, one partition per node. A node that wants no external groups gets none.
      *
-     * @param sharing what the recipe says
-     * @param drawn what the nodes drew themselves
+     * @param sharing the recipe's exchange settings
+     * @param drawn the groups that the nodes sampled themselves
      */
     JavaRDD<Offered> offers(NodeDecisions decisions, Sharing sharing, Scored drawn);
 
     /**
-     * Takes note of what became of a round's offers.
+     * Records which of a round's offers were accepted or rejected.
      *
-     * @return numbers for the metrics, among them {@code exchange/rejected/REASON}
+     * @return metrics, including {@code exchange/rejected/REASON}
      */
     Map<String, Double> settle(NodeDecisions decisions, Scored drawn, Taken taken);
 

@@ -11,7 +11,7 @@ import org.waggle.driver.phase.Exchange.Run;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.swarm.OffPolicy;
 
-/** Nodes of this job share among each other. */
+/** Exchanges rollouts between the nodes of one run. */
 @Doc("The nodes of one run exchange their groups synchronously in each round.")
 public record Share(
         @Default("uniform") @Doc("Strategy for sampling external groups.")
@@ -35,7 +35,7 @@ public record Share(
         @Default("false") @Doc("Whether to publish each completion's total log-probability under the sender's policy.")
         boolean publishLogp)
         implements Sharing {
-    /** Checks every range. */
+    /** Validates the settings. */
     public Share {
         Sharing.check(external, limit, lengthFactor, offPolicy, publishLogp);
     }

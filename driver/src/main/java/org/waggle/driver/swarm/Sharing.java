@@ -6,32 +6,32 @@ import org.waggle.driver.phase.Exchange;
 import org.waggle.executor.swarm.OffPolicy;
 
 /**
- * How nodes share their rollouts: groups of completions, as text. After SAPO (arXiv:2509.08721, algorithm 1); no
- * weights, gradients or token ids cross. The number of own groups, the paper's I, is a phase's {@code problems}.
+ * Settings for sharing groups of completions as text, following SAPO (arXiv:2509.08721, algorithm 1). No weights,
+ * gradients or token ids are exchanged. The number of local groups, the paper's I, is a phase's {@code problems}.
  */
 interface Sharing extends Exchange.Opener {
     String LENGTH_FACTOR = "Maximum length of an external completion as a multiple of the sampler's max-tokens, >= 1."
             + " The receiver's tokenizer may need more tokens than the sender's. A longer completion rejects its group.";
 
-    /** Which of the offered groups are trained on. */
+    /** Returns the strategy that selects which offered groups to train on. */
     Draw draw();
 
-    /** The paper's J. */
+    /** Returns the target number of external groups per node and round, the paper's J. */
     int external();
 
-    /** Most groups that a node looks at in a round. */
+    /** Returns the maximum number of groups that a node examines per round. */
     int limit();
 
     /** Longest external completion, as a multiple of the receiver's {@code max-tokens}. */
     double lengthFactor();
 
-    /** What is done about completions of another policy. */
+    /** Returns the off-policy correction for external completions. */
     OffPolicy offPolicy();
 
     /** Whether groups are shared with their completions' summed log-probabilities. */
     boolean publishLogp();
 
-    /** Checks the ranges of keys that all of them have. */
+    /** Validates the settings common to all implementations. */
     static void check(int external, int limit, double lengthFactor, OffPolicy offPolicy, boolean publishLogp) {
         Check.that(external >= 1, "external", external, "must be >= 1; exchange: none shares nothing");
         Check.that(limit >= external, "limit", limit, "must be at least external " + external);

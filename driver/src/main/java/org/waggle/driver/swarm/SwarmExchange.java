@@ -21,8 +21,8 @@ import org.waggle.executor.swarm.External;
 import org.waggle.executor.swarm.ExternalScoring;
 
 /**
- * What the nodes of a round train on besides their own groups: SAPO's {@code SampleExternal} (arXiv:2509.08721,
- * algorithm 1), lazily.
+ * Adds external groups to each node's own groups in a round. A lazy implementation of SAPO's {@code SampleExternal}
+ * (arXiv:2509.08721, algorithm 1).
  */
 final class SwarmExchange implements Exchange {
     private final RunContext context;
@@ -31,7 +31,7 @@ final class SwarmExchange implements Exchange {
     private final Peers peers;
     private final ExchangeStage stage;
 
-    /** An exchange with peers, which is closed with it. */
+    /** Creates an exchange that closes {@code peers} when it is closed. */
     SwarmExchange(RunContext context, Sharing sharing, Run run, Peers peers) {
         this.context = context;
         this.sharing = sharing;

@@ -12,22 +12,22 @@ import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.swarm.ExchangeStage.Report;
 
 /**
- * Numbers of a round's exchange, by node ({@code node/NAME/exchange/…}) and in all. {@code reward/mean} is over what
- * nodes drew themselves; {@code exchange/training_reward} also over what they took of others, as the code released with
- * SAPO reports it, which selection alone raises.
+ * A round's exchange metrics, per node ({@code node/NAME/exchange/…}) and overall. {@code reward/mean} covers only the
+ * nodes' own groups. {@code exchange/training_reward} also covers accepted external groups, as in SAPO's released code,
+ * so selection alone raises it.
  *
- * @param names names of the nodes, in their order
- * @param decisions how many groups each node draws and wants
+ * @param names names of the nodes, in order
+ * @param decisions how many groups each node samples, and how many external ones it wants
  */
 record SwarmMetrics(List<String> names, NodeDecisions decisions) {
-    /** What stands before the reason for which something was refused. */
+    /** Prefix of the metrics that count rejections by reason. */
     static final String REJECTED = "exchange/rejected/";
 
     /**
-     * The numbers of a round.
+     * Returns the metrics of a round.
      *
-     * @param own what the nodes drew themselves
-     * @param external what they took of others
+     * @param own the groups that the nodes sampled themselves
+     * @param external the groups that they accepted from others
      */
     SortedMap<String, Double> of(List<GroupSummary> own, List<Report> reports, List<GroupSummary> external) {
         SortedMap<String, Double> numbers = new TreeMap<>();
@@ -74,7 +74,7 @@ record SwarmMetrics(List<String> names, NodeDecisions decisions) {
         return all;
     }
 
-    /** Mean log-probability of an external token under the policy of who learns from it. */
+    /** Returns the mean log-probability of external tokens under the receiving node's policy. */
     private static Optional<Double> logp(List<GroupSummary> external) {
         double sum = 0;
         double tokens = 0;

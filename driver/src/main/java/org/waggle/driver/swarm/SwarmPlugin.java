@@ -11,7 +11,7 @@ import org.waggle.executor.swarm.TopReward;
 import org.waggle.executor.swarm.Uniform;
 import org.waggle.executor.swarm.UniformUnfiltered;
 
-/** How nodes share their groups, and which of them are trained on. */
+/** Registers the swarm components: exchanges, group selection, off-policy corrections and trust policies. */
 public final class SwarmPlugin implements Plugin {
     @Override
     public boolean isReplaceable() {

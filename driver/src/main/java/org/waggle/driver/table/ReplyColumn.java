@@ -13,8 +13,8 @@ import org.waggle.executor.task.RowTask;
 /**
  * The column whose completions are scored.
  *
- * @param inputs what is read of the table, this column included
- * @param path its name, as the roles have it
+ * @param inputs the columns to read, including this one
+ * @param path the column's name, spelled as in the role mapping
  */
 record ReplyColumn(TableInputs inputs, String path) {
     /**
@@ -41,7 +41,7 @@ record ReplyColumn(TableInputs inputs, String path) {
 
     private static boolean isInPrompt(TableInputs inputs, String input, String column) {
         Map<String, String> roles = inputs.roles();
-        // A conversation ends with its completion, and a document is one.
+        // The prompt column may hold the completion: a conversation's last turn, or a whole document.
         boolean mayBePrompt = !input.isEmpty() || RowTask.isPlainText(roles);
         return !inputs.table().areSame(roles.getOrDefault(RowTask.ANSWER, ""), column)
                 && roles.entrySet().stream()

@@ -40,19 +40,19 @@ final class RowsWithColumns implements Iterator<Row> {
     private final Layout layout;
     private final Queue<Row> done = new ArrayDeque<>();
 
-    /** What is made of rows. */
+    /** Computes the results for a batch of rows. */
     @FunctionalInterface
     interface Work extends Serializable {
         /**
-         * Returns [rows][samples]; the same for the same row, whichever are beside it.
+         * Returns the results, [rows][samples]. A row's results must not depend on the other rows.
          *
-         * @param slots most sequences that are decoded at once
+         * @param slots maximum number of sequences decoded at once
          */
         List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots);
     }
 
     /**
-     * What was read of a row.
+     * A decoded input row.
      *
      * @param values its columns by name
      * @param typed see {@link RowDecoder#typed}
@@ -60,7 +60,7 @@ final class RowsWithColumns implements Iterator<Row> {
     record Input(JsonNode values, ObjectNode typed) {}
 
     /**
-     * How rows come in and go out.
+     * The layout of input and output rows.
      *
      * @param decoder reads the last incoming column
      * @param hasEpisode whether there is a column of transcripts
@@ -88,9 +88,9 @@ final class RowsWithColumns implements Iterator<Row> {
     }
 
     /**
-     * The rows; the model stays open in this JVM.
+     * Wraps a partition's rows. The model stays loaded in this JVM after the task.
      *
-     * @param key names it there
+     * @param key the model's key in this JVM's cache
      */
     RowsWithColumns(Iterator<Row> rows, InferenceModel model, String key, Work work, Layout layout) {
         this.layout = layout;

@@ -55,9 +55,9 @@ import org.waggle.executor.tokenizer.ForcedText;
  *
  * <p>Every {@code input} names a column of texts or conversations, or is empty to infer it.
  *
- * @param key names the model on executors, where it stays open from one table to the next
- * @param model what executors open
- * @param writtenMillis when its files were last written, since 1970; 0 if that is unknown
+ * @param key the model's cache key on executors, where it stays loaded between tables
+ * @param model the model that executors load
+ * @param writtenMillis the last modification time of its files in epoch milliseconds; 0 if unknown
  */
 public record TableModel(String key, InferenceModel model, long writtenMillis) {
     /** Suffix of the column that explains why a row has no result. */
@@ -69,7 +69,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     /** Suffix of the column with the index of a row's sample, from 0. */
     public static final String SAMPLE = "_sample";
 
-    /** Stands for the table's prompts where a sampler is validated before any is read. */
+    /** A placeholder prompt for validating a sampler before any row is read. */
     private static final Problem ANY_PROMPT = new Problem("", "\n", "", Map.of());
 
     /**
@@ -218,7 +218,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     /**
      * As {@link #answered}, with a sampler. Its rewards receive the row's columns, as in training.
      *
-     * @param settings fill in those of the sampler
+     * @param settings defaults for the sampler's settings
      * @throws RunException as {@link #answered} and {@link SamplerSpec#read} do
      */
     public Dataset<Row> searched(
@@ -305,10 +305,10 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     /**
-     * Appends the log-probability of each row's completion with its end, at temperature 1, or the reason why it has
-     * none.
+     * Appends the log-probability at temperature 1 of each row's completion, including its end token, or the reason why
+     * it has none.
      *
-     * @param reply column of completions, as texts or messages; that of the conversations for their final turns
+     * @param reply column of completions, as texts or messages; name the conversation column to score its final turns
      * @throws RunException if a column is missing or of another type, or the output's name is taken
      */
     public Dataset<Row> scored(Dataset<Row> table, String input, String reply, String output) {

@@ -75,10 +75,10 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /**
      * Trains to the end.
      *
-     * @param table its columns are found as those of a file are
+     * @param table the training data, whose column roles are inferred as for a file
      * @param out where progress is shown
      * @return the closing summary
-     * @throws org.waggle.common.failure.RunException if the recipe can't be run on it
+     * @throws org.waggle.common.failure.RunException if the recipe can't be run on the table
      */
     public String fit(Dataset<Row> table, PrintStream out) {
         return fit(table, out, StopSignal.never());

@@ -1,4 +1,4 @@
-/** Waggle on tables of a Spark session that somebody else may have started. */
+/** Training and inference on DataFrames, in a Spark session that the caller may own. */
 @NullMarked
 package org.waggle.driver.table;
 

@@ -22,8 +22,8 @@ import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
 
 /**
- * One tracker's thread. It hands over what is waiting, in order. What fails is tried again, with pauses that grow to a
- * minute; what is refused is left out. A person hears of each once.
+ * One tracker's event queue and the thread that sends it, in order. Failed events are retried with exponential backoff
+ * of up to a minute, and rejected ones are skipped. Each problem is reported to the user once.
  */
 final class Delivery {
     private static final int MOST_STEPS = 100;
@@ -45,10 +45,10 @@ final class Delivery {
     private @Nullable TrackingSession session;
 
     /**
-     * Begins to work.
+     * Starts the thread.
      *
      * @param samples reads some completions of a step
-     * @param tell gets sentences for a person, on the tracker's thread
+     * @param tell receives messages for the user, on the tracker's thread
      */
     Delivery(Tracker tracker, TrackedRun run, IntFunction<List<TrackedSample>> samples, Consumer<String> tell) {
         this.tracker = tracker;
@@ -60,7 +60,7 @@ final class Delivery {
         thread.start();
     }
 
-    /** Gives the tracker something, when it has got all that came before. */
+    /** Queues an event, unless delivery has ended. */
     synchronized void add(Parcel parcel) {
         if (!isOver) {
             waiting.add(parcel);
@@ -68,19 +68,19 @@ final class Delivery {
         }
     }
 
-    /** From now on, what fails is tried again for a short while only. */
+    /** Sets a deadline, after which failed events are no longer retried. */
     synchronized void endWithin(Duration patience) {
         lastTryNanos = System.nanoTime() + patience.toNanos();
         notifyAll();
     }
 
-    /** Whether the tracker has got everything, or never will, before a time is over. */
+    /** Waits up to {@code patience} and returns whether the thread has ended, having sent everything or given up. */
     boolean isOverWithin(Duration patience) throws InterruptedException {
         thread.join(Math.max(1, patience.toMillis()));
         return !thread.isAlive();
     }
 
-    /** Gives up, and says what the tracker has not got; empty if nothing. */
+    /** Stops delivery and returns a message listing the unsent events, or an empty string if there are none. */
     synchronized String givenUp() {
         isOver = true;
         thread.interrupt();
@@ -98,13 +98,13 @@ final class Delivery {
                 }
             }
         } catch (InterruptedException e) {
-            // Nobody waits any longer.
+            // The run has stopped waiting for this tracker.
             Thread.currentThread().interrupt();
         }
         close();
     }
 
-    /** What comes next, steps together; nothing if nothing will. */
+    /** Waits for the next event, batching consecutive step metrics. Returns an empty list once delivery has ended. */
     private synchronized List<Parcel> next() throws InterruptedException {
         while (waiting.isEmpty() && !isOver) {
             wait();
@@ -129,7 +129,7 @@ final class Delivery {
         }
     }
 
-    /** Until the next try; once the run has ended they are a second apart at most, until the last. */
+    /** Waits before a retry. After the run has ended, retries are at most a second apart until the deadline. */
     private synchronized void pause() throws InterruptedException {
         long begin = System.nanoTime();
         for (long left = pauseMillis(); left > 0; left = pauseMillis() - millisSince(begin)) {
@@ -151,7 +151,7 @@ final class Delivery {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
-    /** Whether it needn't be tried again. */
+    /** Sends events and returns whether they need no retry, because they were delivered or rejected. */
     private boolean isDone(List<Parcel> parcels) {
         try {
             hand(parcels);
@@ -206,7 +206,7 @@ final class Delivery {
         return open;
     }
 
-    /** A single failure is none to speak of: a connection that was closed just when it was needed again. */
+    /** Reports an outage on the second consecutive failure. A single one may just be a stale connection. */
     private void away(Throwable failure) {
         failures++;
         if (failures == 2 && !isOver()) {

@@ -10,12 +10,7 @@ import org.waggle.common.spi.TrackerFiles;
 import org.waggle.common.storage.GrowingFile;
 import org.waggle.common.storage.Storage;
 
-/**
- * What trackers keep in the folder of a run.
- *
- * @param storage where that is
- * @param root the folder
- */
+/** Gives trackers access to the files under {@code root}, by default the run's folder. */
 record FolderFiles(Storage storage, Path root) implements TrackerFiles {
     @Override
     public Optional<String> read(String path) {

@@ -10,7 +10,7 @@ import org.waggle.common.storage.Storage;
 /**
  * A file of a model in a checkpoint.
  *
- * @param path name of the model's folder and its own
+ * @param path its relative path, starting with the name of the model's folder
  * @param bytes its length
  */
 record ModelFile(Storage storage, Path file, String path, long bytes) implements TrackedModel.File {

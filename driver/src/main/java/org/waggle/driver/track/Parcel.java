@@ -4,24 +4,24 @@ import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedStep;
 
-/** Something that a tracker is to get. */
+/** An event queued for a tracker. */
 sealed interface Parcel {
     /**
-     * The run begins, or goes on.
+     * The run starts or resumes.
      *
-     * @param finished last step that isn't made again, 0 for none
+     * @param finished the last step that will not be repeated, or 0
      */
     record Beginning(int finished) implements Parcel {}
 
-    /** A step that has ended. */
+    /** The metrics of a finished step. */
     record Numbers(TrackedStep step) implements Parcel {}
 
-    /** A few completions of a step, which are read when it is their turn. */
+    /** A few completions of a step, which are read only when the event is sent. */
     record Samples(int step) implements Parcel {}
 
-    /** The model at the end. */
+    /** The final model. */
     record Model(TrackedModel model) implements Parcel {}
 
-    /** The end; nothing follows. */
+    /** The run's final status, which is always the last event. */
     record End(RunEnd how) implements Parcel {}
 }

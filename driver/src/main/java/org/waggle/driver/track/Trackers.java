@@ -33,15 +33,15 @@ import org.waggle.driver.store.RolloutReader;
 import org.waggle.driver.store.RolloutTable;
 import org.waggle.driver.store.StoredSample;
 
-/** The trackers of a run. What they are given they get on threads of their own; only {@link #end} waits for them. */
+/** A run's experiment trackers. Each receives events on its own thread; only {@link #end} waits for them. */
 public final class Trackers {
-    /** Samples of a step that are shown. */
+    /** Number of samples logged for a step. */
     private static final int SAMPLES = 8;
 
-    /** About how often samples are shown in a phase, its first and its last step among them. */
+    /** Roughly how many steps of a phase log samples, including its first and last. */
     private static final int TIMES = 10;
 
-    /** Before Spark's and Hadoop's file systems, in whose order it stands, are closed. */
+    /** Shutdown hook priority, high enough to run before Spark stops and Hadoop closes its file systems. */
     private static final int FIRST = 100;
 
     private static final Duration MOMENT = Duration.ofSeconds(2);
@@ -58,7 +58,7 @@ public final class Trackers {
     private Set<Integer> sampled = Set.of();
     private long modelBytes;
 
-    /** The trackers that a recipe names, for the run in a folder. */
+    /** Starts the recipe's trackers for the run in a folder. */
     public Trackers(Recipe recipe, RunFolder folder, Storage storage) {
         this.storage = storage;
 
@@ -88,10 +88,10 @@ public final class Trackers {
     }
 
     /**
-     * The run begins, or goes on after a checkpoint.
+     * Reports that the run starts, or resumes from a checkpoint.
      *
-     * @param finished the last step that isn't made again, 0 for none
-     * @param lines the steps up to that: a tracker may have missed some
+     * @param finished the last step that will not be repeated, or 0
+     * @param lines the metrics up to that step, resent because a tracker may have missed some
      */
     public void begin(Schedule schedule, int finished, List<MetricsLine> lines) {
         sampled = schedule.after(0).stream()
@@ -102,7 +102,7 @@ public final class Trackers {
             return;
         }
         add(new Parcel.Beginning(finished));
-        // When they ended isn't written down, but how long they took.
+        // End times are not stored, so estimate them from the step durations.
         Instant ended = Instant.now();
         Deque<TrackedStep> steps = new ArrayDeque<>();
         for (int i = lines.size() - 1; i >= 0; i--) {
@@ -113,12 +113,12 @@ public final class Trackers {
         steps.forEach(this::show);
     }
 
-    /** Shows a step that has ended. */
+    /** Logs a finished step. */
     public void show(MetricsLine line) {
         show(new TrackedStep(line.step(), Instant.now(), line.numbers()));
     }
 
-    /** At some steps with a few of its completions. */
+    /** Queues a step's metrics and, for some steps, a few completions. */
     private void show(TrackedStep step) {
         add(new Parcel.Numbers(step));
         if (sampled.contains(step.number())) {
@@ -132,7 +132,7 @@ public final class Trackers {
         return step.phase().sampling().isPresent() && (step.inPhase() == 1 || isDue);
     }
 
-    /** What a person should know since this was last asked, a sentence each. */
+    /** Returns and clears the pending messages for the user. */
     public List<String> told() {
         List<String> news = new ArrayList<>();
         for (String next = told.poll(); next != null; next = told.poll()) {
@@ -142,10 +142,10 @@ public final class Trackers {
     }
 
     /**
-     * Hands over the model at the end.
+     * Logs the final model.
      *
-     * @param step the step that it was saved after
-     * @param folders the models of all nodes
+     * @param step the step of its checkpoint
+     * @param folders the model folders of all nodes
      */
     public void model(int step, List<Path> folders) {
         if (deliveries.isEmpty()) {
@@ -160,17 +160,17 @@ public final class Trackers {
             modelBytes = model.bytes();
             add(new Parcel.Model(model));
         } catch (RunException e) {
-            // The run is finished, whatever becomes of this.
+            // This failure must not fail a finished run.
             told.add("cannot log the model to trackers: " + e.getMessage());
         }
     }
 
     /**
-     * Tells how the run has ended, and waits: for trackers that answer, until they have got everything, else a few
-     * seconds. Nothing happens the second time.
+     * Reports the run's final status and waits for the trackers to flush. A finished run waits up to a minute plus time
+     * to upload the model; other runs, and retries of failing trackers, get a few seconds. Later calls do nothing.
      *
-     * @param again how to send what could not be sent
-     * @param say gets lines for a person
+     * @param again the command that sends any undelivered events
+     * @param say receives messages for the user
      */
     public void end(RunEnd how, String again, Consumer<String> say) {
         if (deliveries.isEmpty() || !isEnded.compareAndSet(false, true)) {
@@ -191,7 +191,7 @@ public final class Trackers {
         }
     }
 
-    /** On Ctrl-C: the thread that trains won't come to say it. */
+    /** Reports the run as stopped on Ctrl-C, when the training thread will not get to do so. */
     private void endNow() {
         if (isEnded.compareAndSet(false, true)) {
             last(RunEnd.STOPPED);

@@ -5,11 +5,11 @@ import java.util.IntSummaryStatistics;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Says what a tracker has not got. */
+/** Describes the events that a tracker has not received. */
 final class Unsent {
     private Unsent() {}
 
-    /** {@code steps 12 to 40, samples, the model}; empty if there is nothing. */
+    /** Returns a text such as {@code steps 12 to 40, samples, the model}; empty if nothing is unsent. */
     static String text(Collection<Parcel> parcels) {
         Set<String> parts = new LinkedHashSet<>();
         IntSummaryStatistics steps = parcels.stream()

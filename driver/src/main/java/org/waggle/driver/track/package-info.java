@@ -1,4 +1,4 @@
-/** Hands what a run does on to the trackers of its recipe, without ever waiting for them while it trains. */
+/** Sends a run's events to its experiment trackers without blocking training. */
 @NullMarked
 package org.waggle.driver.track;
 

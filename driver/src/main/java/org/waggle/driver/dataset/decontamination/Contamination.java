@@ -21,14 +21,15 @@ import org.waggle.driver.dataset.validation.Fate;
 import org.waggle.executor.task.Decontamination;
 
 /**
- * Finds training problems that give held-out questions away (TÜLU 3, arXiv:2411.15124). Those tokens of a question are
- * covered that lie in an n-gram which the problem has, too; their share decides.
+ * Finds training problems that leak held-out questions (TÜLU 3, arXiv:2411.15124). A question's token is covered if it
+ * is in an n-gram that the problem also contains. The problem is contaminated if the covered fraction exceeds a
+ * threshold.
  *
- * <p>N-grams meet by their hashes. One that stands in more than {@value #MOST_QUESTIONS} held-out questions belongs to
- * the way they are asked: it isn't counted, nor are tokens that lie in no other. So work grows with the texts, not with
- * pairs of them, and problems that are merely asked alike stay.
+ * <p>N-grams are joined by hash. One that occurs in more than {@value #MOST_QUESTIONS} held-out questions is
+ * boilerplate and is ignored, as are tokens that are in no other n-gram. Cost therefore grows with the number of texts
+ * rather than of pairs, and problems that only share a template are kept.
  *
- * @param settings which share is too much
+ * @param settings the n-gram size and the threshold
  */
 public record Contamination(Decontamination.NGrams settings) {
     private static final int MOST_QUESTIONS = 10;
@@ -38,10 +39,10 @@ public record Contamination(Decontamination.NGrams settings) {
     private static final String LEAKED = "leaked";
 
     /**
-     * The rows, with another fate for problems that give questions away.
+     * Returns the rows, with problems that leak held-out questions marked as contaminated.
      *
-     * @param rows as {@link Examined} has them
-     * @param heldOut the questions, as such rows
+     * @param rows rows in the schema of {@link Examined}
+     * @param heldOut the held-out questions, in the same schema
      */
     public Dataset<Row> marked(Dataset<Row> rows, Dataset<Row> heldOut) {
         Dataset<Row> named = rows.withColumn(RowGrams.PROBLEM, xxhash64(col(Examined.QUESTION), col(Examined.CONTENT)));
@@ -55,7 +56,7 @@ public record Contamination(Decontamination.NGrams settings) {
                 .drop(RowGrams.PROBLEM, LEAKED);
     }
 
-    /** The n-grams of questions that tell one from the others. */
+    /** Returns the questions' n-grams, excluding boilerplate. */
     private Dataset<Row> telling(Dataset<Row> heldOut) {
         Dataset<Row> all = heldOut.flatMap(new RowGrams.OfQuestion(grams()), Encoders.row(RowGrams.OfQuestion.SCHEMA))
                 .distinct();
@@ -65,7 +66,7 @@ public record Contamination(Decontamination.NGrams settings) {
         return all.join(common, new String[] {RowGrams.GRAM}, "left_anti");
     }
 
-    /** Which problems cover too much of a question. */
+    /** Returns the ids of the problems that cover too much of any question. */
     private Dataset<Row> leaked(Dataset<Row> rows, Dataset<Row> telling) {
         Dataset<Row> lengths = telling.groupBy(RowGrams.ASKED).agg(tokens().as(LENGTH));
         return rows.where(col(Examined.FATE).isin(Fate.TRAIN.name(), Fate.NEGATIVE.name()))
@@ -79,7 +80,7 @@ public record Contamination(Decontamination.NGrams settings) {
                 .distinct();
     }
 
-    /** How many tokens lie in the n-grams of a group. */
+    /** Returns an aggregate that counts the distinct token positions covered by a group's n-grams. */
     private Column tokens() {
         Column lying =
                 transform(collect_set(col(RowGrams.PLACE)), first -> sequence(first, first.plus(settings.n() - 1)));

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 import org.waggle.driver.dataset.format.Fingerprint;
 
 /**
- * Runs of tokens that texts are compared by. A token is a word or a number in small letters, or a sign; where a script
- * has no blanks between words, a character. So they don't depend on a model.
+ * Splits texts into n-grams, independently of any model. A token is a lowercased word, a number or a symbol; in scripts
+ * without spaces between words, it is one character.
  *
- * @param n tokens of a run
+ * @param n tokens per n-gram
  */
 record NGrams(int n) implements Serializable {
     private static final String WITHOUT_BLANKS =
@@ -21,7 +21,7 @@ record NGrams(int n) implements Serializable {
     private static final Pattern TOKEN = Pattern.compile(
             "%1$s|(?:(?!%1$s)[\\p{L}\\p{M}\\p{N}])+|\\S".formatted(WITHOUT_BLANKS), Pattern.UNICODE_CHARACTER_CLASS);
 
-    /** The hash of each n-gram in the order of the text; none if it has fewer tokens. */
+    /** Returns the n-gram hashes in text order, or none if the text has fewer than n tokens. */
     List<Long> of(String text) {
         List<String> tokens = tokens(text);
         List<Long> grams = new ArrayList<>();
@@ -31,7 +31,7 @@ record NGrams(int n) implements Serializable {
         return grams;
     }
 
-    /** The same of a question, which is a single n-gram if it has fewer tokens. */
+    /** Returns a question's n-gram hashes. A question of fewer than n tokens counts as one n-gram. */
     List<Long> ofQuestion(String text) {
         List<String> tokens = tokens(text);
         return tokens.isEmpty() || tokens.size() >= n ? of(text) : List.of(hash(tokens));
@@ -42,7 +42,7 @@ record NGrams(int n) implements Serializable {
         return TOKEN.matcher(normal).results().map(match -> match.group()).toList();
     }
 
-    /** 64 bits: that two n-grams share them is so rare, and covers so little, that it decides nothing. */
+    /** Returns a 64-bit hash. Collisions are too rare, and cover too few tokens, to matter. */
     private static long hash(List<String> tokens) {
         return ByteBuffer.wrap(Fingerprint.of(String.join(" ", tokens)).bits()).getLong();
     }

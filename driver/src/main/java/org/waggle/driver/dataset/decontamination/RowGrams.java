@@ -20,18 +20,18 @@ final class RowGrams {
     /** Hash of an n-gram. */
     static final String GRAM = "gram";
 
-    /** Number of its first token in a question. */
+    /** Position of the n-gram's first token in its question. */
     static final String PLACE = "place";
 
-    /** Which question it is in. */
+    /** Fingerprint of the question that contains the n-gram. */
     static final String ASKED = "asked";
 
-    /** Which problem it is in: a hash of what the row says. */
+    /** Hash of the problem that contains the n-gram. */
     static final String PROBLEM = "problem";
 
     private RowGrams() {}
 
-    /** Of what is asked; of a conversation that is what the user said last. */
+    /** Emits the n-grams of a row's question, which in a conversation is the last user message. */
     record OfQuestion(NGrams grams) implements FlatMapFunction<Row, Row> {
         static final StructType SCHEMA = new StructType()
                 .add(ASKED, DataTypes.BinaryType)
@@ -47,7 +47,7 @@ final class RowGrams {
         }
     }
 
-    /** Of all that is learned from: the question, what was said before it, and the replies. */
+    /** Emits the n-grams of all training text: the question, earlier messages, the answer and the completions. */
     record OfProblem(NGrams grams) implements FlatMapFunction<Row, Row> {
         static final StructType SCHEMA =
                 new StructType().add(PROBLEM, DataTypes.LongType).add(GRAM, DataTypes.LongType);

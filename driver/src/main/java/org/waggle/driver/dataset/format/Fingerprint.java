@@ -10,22 +10,22 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * The first 128 bits of a SHA-256: equal for what counts as equal.
+ * The first 128 bits of a SHA-256 hash, used to compare texts.
  *
- * @param bits [16]
+ * @param bits 16 bytes
  */
 public record Fingerprint(byte[] bits) {
     private static final int BYTES = 16;
     private static final Pattern WHITE_SPACE = Pattern.compile("\\s+", Pattern.UNICODE_CHARACTER_CLASS);
     private static final double TO_UNIT = 0x1.0p-53;
 
-    /** Of a question: Unicode's composed form, with any white space counting as one blank. */
+    /** Hashes a question after normalizing it to NFC, collapsing whitespace and stripping it. */
     public static Fingerprint question(String text) {
         String composed = Normalizer.normalize(text, Normalizer.Form.NFC);
         return of(WHITE_SPACE.matcher(composed).replaceAll(" ").strip());
     }
 
-    /** Of a text to the last letter. */
+    /** Hashes a text without normalizing it. */
     public static Fingerprint of(String text) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
@@ -41,17 +41,17 @@ public record Fingerprint(byte[] bits) {
                 ByteBuffer.wrap(bits.clone()).putLong(position ^ Long.MIN_VALUE).array());
     }
 
-    /** 64 of the bits, in hexadecimal digits. */
+    /** Returns the first 64 bits in hexadecimal. */
     public String name() {
         return HexFormat.of().formatHex(bits, 0, Long.BYTES);
     }
 
-    /** A number in [0, 1) of the bits that {@link #bucket} doesn't look at. */
+    /** Returns a number in [0, 1), derived from bits that {@link #bucket} does not use. */
     public double share() {
         return (ByteBuffer.wrap(bits).getLong(Long.BYTES) >>> 11) * TO_UNIT;
     }
 
-    /** One of a number of buckets; the order of buckets is that of the bits. */
+    /** Returns a bucket index in [0, buckets). Buckets preserve the sort order of fingerprints. */
     public int bucket(int buckets) {
         return (int) ((Integer.toUnsignedLong(ByteBuffer.wrap(bits).getInt(0)) * buckets) >>> Integer.SIZE);
     }

@@ -6,11 +6,12 @@ import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.RowTask;
 
 /**
- * The implicit prompt of two texts, cut as TRL's {@code extract_prompt} does: their common prefix, less a final blank.
+ * The implicit prompt of a preference pair, split off as in TRL's {@code extract_prompt}: the common prefix, without a
+ * trailing space.
  *
  * @param text the prompt
- * @param chosen the rest of the better text
- * @param rejected the rest of the worse one
+ * @param chosen the rest of the chosen text
+ * @param rejected the rest of the rejected text
  */
 record SharedBeginning(String text, String chosen, String rejected) {
     private static final String NONE =
@@ -45,7 +46,9 @@ record SharedBeginning(String text, String chosen, String rejected) {
         return new SharedBeginning(better.substring(0, shared), better.substring(shared), worse.substring(shared));
     }
 
-    /** Length of what two texts share; where that is a whole text, its last letter is left to the reply. */
+    /**
+     * Returns the prompt's length. If one text is a prefix of the other, its last character stays in the completion.
+     */
     static int cut(String better, String worse) {
         int shorter = Math.min(better.length(), worse.length());
         int last = 0;

@@ -13,18 +13,18 @@ import org.waggle.driver.dataset.source.Origins;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Table;
 
-/** The data of one run of a series: what has come, and the problems that the run before it has held out. */
+/** The data for one run of a series: the new rows, and the previous run's held-out problems. */
 public final class Arrivals {
     private final Optional<Origin> rows;
     private final Watermark watermark;
     private final Optional<Path> heldOutBefore;
 
     /**
-     * Arrivals.
+     * Describes one run's data.
      *
-     * @param rows what has come; nothing if nothing has
-     * @param watermark how far data are taken with these
-     * @param heldOutBefore data of the run that the next one starts from; nothing for a first one
+     * @param rows the new rows, if any
+     * @param watermark the watermark after these rows
+     * @param heldOutBefore the previous run's snapshot folder; empty for the first run
      */
     Arrivals(Optional<Origin> rows, Watermark watermark, Optional<Path> heldOutBefore) {
         this.rows = rows;
@@ -33,11 +33,11 @@ public final class Arrivals {
     }
 
     /**
-     * What has come of a recipe's data since a watermark; all of them without one.
+     * Returns the recipe's data added since the watermark, or all of it if there is no watermark.
      *
-     * @param now files changed later are left for later
-     * @param heldOutBefore data of the run that the watermark is of
-     * @throws RunException if the recipe's task has no such data, or they can't be found
+     * @param now files modified after this time are left for a later run
+     * @param heldOutBefore the snapshot folder of the run that wrote the watermark
+     * @throws RunException if the task has no data that the rule applies to, or the data cannot be found
      */
     public static Arrivals since(
             Storage storage,
@@ -70,7 +70,7 @@ public final class Arrivals {
                         : "it applies to tables (must be of type modified or partition for files)");
     }
 
-    /** Whether nothing has come. */
+    /** Returns whether there is no new data. */
     public boolean isEmpty() {
         return rows.isEmpty();
     }

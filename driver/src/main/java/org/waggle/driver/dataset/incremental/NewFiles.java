@@ -18,25 +18,18 @@ import org.waggle.common.recipe.NewDataRecipe.Partition;
 import org.waggle.common.storage.Storage;
 
 /**
- * Tells new files from those that were taken before.
+ * Finds the files that earlier runs have not consumed.
  *
- * @param rule what makes a file new
- * @param now the time
+ * @param rule defines which files are new
  */
 record NewFiles(NewDataRecipe rule, Instant now) {
-    /**
-     * What is taken.
-     *
-     * @param files the new files, in the order that they were given
-     * @param watermark how far files are taken with them
-     */
+    /** The new files, and the watermark after them. */
     record Taken(List<FileStatus> files, Watermark watermark) {}
 
     /**
-     * The files that have come since.
+     * Returns the files added since the watermark.
      *
-     * @param all every file that there is
-     * @throws RunException if the watermark is of another rule, or a file lies in no partition
+     * @throws RunException if the watermark was written under another rule, or a file is outside any partition folder
      */
     Taken since(Optional<Watermark> watermark, List<FileStatus> all) {
         watermark.ifPresent(before -> before.requireBy(by()));

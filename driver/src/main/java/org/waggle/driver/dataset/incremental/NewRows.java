@@ -17,24 +17,16 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.NewDataRecipe;
 
 /**
- * Tells new rows of a table from those that were taken before, by the values of a column, in the order that Spark has
- * for their type.
- *
- * @param rule names the column
+ * Finds the table rows that earlier runs have not consumed, by comparing one column in Spark's sort order for its type.
  */
 record NewRows(NewDataRecipe.Column rule) {
-    /**
-     * What is taken.
-     *
-     * @param rows the new rows; nothing if there is none
-     * @param watermark how far rows are taken with them
-     */
+    /** The new rows, if any, and the watermark after them. */
     record Taken(Optional<Dataset<Row>> rows, Watermark watermark) {}
 
     /**
-     * The rows that have come since.
+     * Returns the rows added since the watermark.
      *
-     * @throws RunException if the watermark is of another rule, or the table has no such column
+     * @throws RunException if the watermark was written under another rule, or the table lacks the column
      */
     Taken since(Optional<Watermark> watermark, Dataset<Row> all) {
         String by = "column " + rule.name();
@@ -49,7 +41,7 @@ record NewRows(NewDataRecipe.Column rule) {
             rows = rows.where(value.lt(lit(newest.get()).cast(type)));
             newest = largest(rows, value);
         } else if (newest.isPresent()) {
-            // Others may come while this is being read.
+            // Exclude newer rows that arrive while the table is being read.
             rows = rows.where(value.leq(lit(newest.get()).cast(type)));
         }
         if (newest.isEmpty()) {
@@ -58,7 +50,9 @@ record NewRows(NewDataRecipe.Column rule) {
         return new Taken(Optional.of(rows), new Watermark(by, newest.get(), new TreeSet<>()));
     }
 
-    /** Times as a number: as text they depend on the session's time zone. */
+    /**
+     * Returns the watermark column. Timestamps become microseconds, because their text depends on Spark's time zone.
+     */
     private Column value(Dataset<Row> table) {
         StructField field = Arrays.stream(table.schema().fields())
                 .filter(each -> each.name().equalsIgnoreCase(rule.name()))

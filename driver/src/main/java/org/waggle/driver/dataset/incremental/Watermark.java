@@ -13,15 +13,15 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
 /**
- * How far the data of a task were taken by the runs of a series. It lies beside a run's data, and each checkpoint of
- * the run has a copy.
+ * Marks how much of a task's data the runs of a series have consumed. It is stored with a run's data and copied into
+ * each checkpoint.
  *
  * @param by {@code modified}, {@code partition NAME} or {@code column NAME}
- * @param value the latest time of change taken, in milliseconds since 1970; or the last partition or value taken
- * @param files the files of that very time; empty for partitions
+ * @param value the latest modification time consumed, in epoch milliseconds, or the last partition or column value
+ * @param files the consumed files with exactly that modification time; empty for partitions and columns
  */
 public record Watermark(String by, String value, SortedSet<String> files) {
-    /** Its key in the state of a checkpoint's manifest, in runs of a series. */
+    /** The watermark's key in a checkpoint manifest's state. Only runs of a series have it. */
     public static final String KEY = "watermark";
 
     private static final String NAME = "watermark.json";
@@ -33,16 +33,16 @@ public record Watermark(String by, String value, SortedSet<String> files) {
         files = new TreeSet<>(files);
     }
 
-    /** As a checkpoint's manifest has it. */
+    /** Returns the JSON stored in checkpoint manifests. */
     public JsonNode json() {
         return JSON.valueToTree(this);
     }
 
     /**
-     * What {@link #json} has written.
+     * Parses the output of {@link #json}.
      *
-     * @param where for messages
-     * @throws RunException if it is something else
+     * @param where the JSON's location, for error messages
+     * @throws RunException if the JSON is not a watermark
      */
     public static Watermark parse(JsonNode json, String where) {
         try {
@@ -55,7 +55,7 @@ public record Watermark(String by, String value, SortedSet<String> files) {
         throw damaged(where);
     }
 
-    /** The watermark of a run's data; nothing if the run belongs to no series. */
+    /** Reads the watermark in a run's data folder; empty if the run is not part of a series. */
     public static Optional<Watermark> of(Storage storage, Path data) {
         Path file = new Path(data, NAME);
         if (!storage.exists(file)) {
@@ -72,7 +72,7 @@ public record Watermark(String by, String value, SortedSet<String> files) {
         return RunException.input("Cannot read the watermark of %s: it is corrupt (restore the file)", where);
     }
 
-    /** Refuses to go on by another rule. */
+    /** Throws if this watermark was written under a different rule. */
     void requireBy(String rule) {
         if (!by.equals(rule)) {
             throw RunException.input(

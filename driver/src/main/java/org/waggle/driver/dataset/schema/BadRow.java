@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.schema;
 
-/** A row that makes no problem, and why. */
+/** Thrown when a dataset row is invalid and cannot become a problem. */
 public class BadRow extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public class BadRow extends Exception {
         super(format.formatted(arguments), null, false, false);
     }
 
-    /** What is wrong with the row, such as {@code column 'answer' is null}. */
+    /** Returns why the row is invalid, such as {@code column 'answer' is null}. */
     public String reason() {
         return String.valueOf(getMessage());
     }

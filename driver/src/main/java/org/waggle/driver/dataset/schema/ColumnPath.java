@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds what a recipe calls a column: the one of exactly that name; else the one whose name differs in letter case or
- * in blanks around it only; else, part by part, what is nested in a column, such as {@code reward_model.ground_truth}
- * or {@code answers.text.0}. As many parts as can be belong to the name of a column, since names may have dots.
+ * Resolves column names from a recipe. It tries an exact match, then a match that ignores case and surrounding
+ * whitespace, then a dotted path into nested values, such as {@code reward_model.ground_truth} or
+ * {@code answers.text.0}. Column names may contain dots, so the longest matching prefix wins.
  */
 public final class ColumnPath {
     private static final ObjectMapper JSON = JsonMapper.builder(SizeLimit.jsonFactory())
@@ -30,14 +30,14 @@ public final class ColumnPath {
     private ColumnPath() {}
 
     /**
-     * A column that a name begins with.
+     * A path split into its leading column and the remainder.
      *
-     * @param column its name in the file
-     * @param rest what of the name is left; empty if the column is all that is meant
+     * @param column the column's name in the file
+     * @param rest the path within the column; empty for the whole column
      */
     public record Step(String column, String rest) {}
 
-    /** The column of a file that holds what a name means; nothing if there is none. */
+    /** Returns the column that a path starts with, if any. */
     public static Optional<Step> step(Collection<String> columns, String name) throws BadRow {
         int end = name.length();
         while (end > 0) {
@@ -80,7 +80,7 @@ public final class ColumnPath {
         return Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == BYTE_ORDER_MARK;
     }
 
-    /** What a name means in a row; a missing node if the row has nothing of that name. */
+    /** Returns the row's value at a path, or a missing node if there is none. */
     public static JsonNode value(JsonNode row, String name) throws BadRow {
         if (row.has(name)) {
             return row.get(name);
@@ -100,7 +100,7 @@ public final class ColumnPath {
         return value;
     }
 
-    /** Says that a row has nothing of a name, and what it has instead. */
+    /** Returns the error for a path that the row lacks, listing what the row has instead. */
     public static BadRow missing(JsonNode row, String name) throws BadRow {
         Optional<Step> step = step(Values.names(row), name);
         if (step.isEmpty()) {
@@ -127,7 +127,7 @@ public final class ColumnPath {
                 : Optional.empty();
     }
 
-    /** What may have parts, also where it is written as JSON into a column of text. */
+    /** Parses a string that contains JSON, so that paths can descend into it. Other values are returned unchanged. */
     private static JsonNode opened(JsonNode value) {
         if (!value.isTextual()) {
             return value;

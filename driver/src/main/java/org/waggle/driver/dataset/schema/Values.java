@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes values out of rows, or says what is wrong with them. */
+/** Reads and validates the values of dataset rows. */
 public final class Values {
     /** pandas writes a list into a CSV cell with single quotes. */
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -20,7 +20,7 @@ public final class Values {
 
     private Values() {}
 
-    /** A value that is there and isn't null. */
+    /** Returns a column's value, which must be present and non-null. */
     public static JsonNode present(JsonNode row, String column) throws BadRow {
         JsonNode value = ColumnPath.value(row, column);
         if (value.isMissingNode()) {
@@ -32,13 +32,13 @@ public final class Values {
         return value;
     }
 
-    /** The value, if it is there and isn't null. */
+    /** Returns a column's value, or empty if it is missing or null. */
     public static Optional<JsonNode> optional(JsonNode row, String column) throws BadRow {
         JsonNode value = ColumnPath.value(row, column);
         return value.isMissingNode() || value.isNull() ? Optional.empty() : Optional.of(value);
     }
 
-    /** Text that isn't blank. */
+    /** Returns a column's value, which must be a non-blank string. */
     public static String text(JsonNode row, String column) throws BadRow {
         JsonNode value = present(row, column);
         if (!value.isTextual()) {
@@ -50,12 +50,12 @@ public final class Values {
         return value.textValue();
     }
 
-    /** A value that is there, as {@link #shown}. */
+    /** Returns a required value of any type, formatted by {@link #shown}. */
     public static String any(JsonNode row, String column) throws BadRow {
         return shown(present(row, column));
     }
 
-    /** Text, a number or a truth, as text; what is nested as JSON. */
+    /** Formats a string, number or boolean as plain text, and a list or object as JSON. */
     public static String shown(JsonNode value) {
         return value.isValueNode() ? value.asText() : value.toString();
     }

@@ -30,18 +30,18 @@ final class BucketFiles implements AutoCloseable {
     /** The number of truncated rows in a file. */
     static final String TRUNCATED = "truncated";
 
-    /** Name of a column that some of the problems have no value in. */
+    /** Name of a column that is missing in some problems. */
     static final String COLUMN = "column";
 
-    /** Why some rows make no problem. */
+    /** The reason why the counted rows are invalid. */
     static final String REASON = "reason";
 
-    /** One of the rows with the reason, as {@link RowPlace#kept} gives it. */
+    /** An example of those invalid rows, as returned by {@link RowPlace#kept}. */
     static final String EXAMPLE = "example";
 
     /**
-     * What is told of each fate: its file, empty if it has none, how many rows, and the file's length; of rows that
-     * make no problem by reason. Further rows tell in how many problems a column has no value.
+     * Schema of a bucket's summary. Each row status has one entry with its file name (empty if none), row count and
+     * file size; invalid rows have one entry per reason. Further entries count each column's missing values.
      */
     static final StructType TOLD = new StructType()
             .add(FATE, DataTypes.StringType)
@@ -86,7 +86,7 @@ final class BucketFiles implements AutoCloseable {
         }
     }
 
-    /** Finishes the files and tells of them. */
+    /** Finishes the files and returns the bucket's summary. */
     List<Row> finish() throws IOException {
         List<Row> told = new ArrayList<>();
         for (Map.Entry<Fate, Long> count : counts.entrySet()) {
@@ -113,7 +113,7 @@ final class BucketFiles implements AutoCloseable {
         return new Path(folder, "%s%05d.parquet".formatted(prefix(split), bucket));
     }
 
-    /** Returns what the names of a split's files start with. */
+    /** Returns the file name prefix of a split. */
     static String prefix(Fate split) {
         return split.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-";
     }

@@ -14,13 +14,12 @@ import org.waggle.driver.dataset.validation.Examined;
 import org.waggle.driver.dataset.validation.Fate;
 
 /**
- * Writes the problems of one bucket, sorted by question, held-out ones first, then by content, and says how many rows
- * met which fate.
+ * Writes the problems of one bucket and returns row counts by status. Rows arrive sorted by question, then with
+ * held-out rows first, then by content.
  *
- * @param hadoop Hadoop's settings
- * @param folder the snapshot
+ * @param folder the snapshot folder
  * @param deduplicates whether to drop duplicates, and training rows that are also held out
- * @param packers of the splits that are packed
+ * @param packers the packer of each split that uses sequence packing
  */
 record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<Fate, Packer> packers)
         implements MapPartitionsFunction<Row, Row> {

@@ -6,16 +6,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.waggle.driver.dataset.validation.Fate;
 
-/** What became of a dataset's rows, for a person. */
+/** Formats the numbers of kept and dropped dataset rows for display. */
 public final class DataCounts {
     private DataCounts() {}
 
     /**
-     * Such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as invalid (1: column 'a' is null, as in x line 3)}.
+     * Returns a summary such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as invalid (1: column 'a' is null,
+     * as in x line 3)}.
      */
     public static String of(SnapshotManifest manifest) {
         String reasons = manifest.dropped().stream().map(DataCounts::shown).collect(Collectors.joining("; "));
-        // Dropped as invalid is the last thing that is counted.
+        // The count of invalid rows comes last, so the reasons directly follow it.
         return of(manifest.counts()) + (reasons.isEmpty() ? "" : " (" + reasons + ")");
     }
 
@@ -24,7 +25,7 @@ public final class DataCounts {
                 + (dropped.example().isEmpty() ? "" : ", as in " + dropped.example());
     }
 
-    /** Such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as duplicates}. */
+    /** Returns a summary such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as duplicates}. */
     public static String of(Map<Fate, Long> counts) {
         long rows = counts.values().stream().mapToLong(Long::longValue).sum();
         List<String> parts = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
 
-/** Counts why rows make no problem, and keeps for each of the commonest reasons a row that shows it. */
+/** Counts invalid rows by reason, and keeps an example for each of the most common reasons. */
 final class DropReasons {
     private static final int MOST_TOLD = 3;
     private static final int MOST_KEPT = 1000;
@@ -17,11 +17,10 @@ final class DropReasons {
     private final Map<String, Reason> reasons = new LinkedHashMap<>();
 
     /**
-     * Why some rows make no problem.
+     * One reason for dropping rows as invalid.
      *
-     * @param text what is wrong with them
-     * @param rows how many they are
-     * @param example one of them, as {@link RowPlace#kept} gives it, if one is known
+     * @param rows the number of rows affected
+     * @param example one of those rows, as returned by {@link RowPlace#kept}; null if unknown
      */
     record Reason(String text, long rows, @Nullable Row example) {
         private Reason and(Reason other) {
@@ -38,7 +37,7 @@ final class DropReasons {
         reasons.merge(reason.text(), reason, Reason::and);
     }
 
-    /** The commonest reasons, and how many rows have others. */
+    /** Returns the most common reasons, plus one entry that totals any others. */
     List<Reason> told() {
         List<Reason> sorted = new ArrayList<>(reasons.values());
         sorted.sort(Comparator.comparingLong(Reason::rows).reversed().thenComparing(Reason::text));

@@ -14,12 +14,12 @@ import org.waggle.driver.dataset.validation.Examined;
 import org.waggle.driver.dataset.validation.ExtraText;
 
 /**
- * Problems that the snapshot of an earlier run has held out, as rows that were examined.
+ * Reads an earlier run's held-out problems as {@code Examined} rows.
  *
- * @param buckets number of files to come
+ * @param buckets the number of buckets in the new snapshot
  */
 record HeldOutBefore(int buckets) implements MapFunction<Row, Row> {
-    /** Files of the problems in the snapshot in a folder; none if it has none. */
+    /** Returns the held-out files of the snapshot in a folder, if any. */
     static List<String> files(Storage storage, Path folder) {
         return SnapshotManifest.read(storage, folder).stream()
                 .flatMap(manifest -> manifest.parts().stream())
@@ -28,7 +28,7 @@ record HeldOutBefore(int buckets) implements MapFunction<Row, Row> {
                 .toList();
     }
 
-    /** Their problems. */
+    /** Reads the problems in the given files. */
     static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, List<String> files, int buckets) {
         return spark.read()
                 .option("globPaths", "false")

@@ -5,13 +5,16 @@ import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.validation.Examined;
 import org.waggle.driver.dataset.validation.Fate;
 
-/** Finds what rows have in common, as they come sorted by question, held-out ones first, then by content. */
+/**
+ * Detects duplicates and overlap with the held-out set by comparing adjacent rows. Rows must be sorted by question,
+ * then with held-out rows first, then by content.
+ */
 final class Neighbours {
     private byte[] question = new byte[0];
     private byte[] content = new byte[0];
     private boolean heldOut;
 
-    /** The fate of the next row. */
+    /** Returns the next row's status after deduplication. */
     Fate fate(Row row) {
         Fate fate = Examined.fate(row);
         if (!fate.isKept() && fate != Fate.CONTAMINATED) {

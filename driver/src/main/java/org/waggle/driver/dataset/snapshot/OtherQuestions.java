@@ -20,18 +20,14 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Questions that a snapshot must not give away and that aren't among its own rows.
- *
- * @param snapshot which is made
- */
+/** Collects evaluation questions from outside a snapshot, which its training rows must not leak. */
 record OtherQuestions(Snapshot snapshot) {
     private static final Seed ANY = new Seed(0);
 
     /**
-     * Those of the run's evaluators, where a phase has rows of its own, and those of benchmarks.
+     * Returns the benchmark questions and, if a phase has its own dataset, the questions of the run's evaluators.
      *
-     * @param benchmarks files with further questions; empty for none
+     * @param benchmarks path of the benchmark files; empty for none
      */
     Dataset<Row> rows(String benchmarks) {
         Task measured = snapshot.needs().measured();

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.waggle.common.data.Problem;
 
-/** What a JVM keeps of the problems that it has read: the row groups used last, up to a number of bytes. */
+/** A per-JVM LRU cache of snapshot row groups, bounded in bytes. */
 final class ProblemCache {
     private static final long MOST_BYTES = 128L << 20;
     private static final int MOST_READERS = 4096;
@@ -29,10 +29,10 @@ final class ProblemCache {
     }
 
     /**
-     * The problem in a row of a file.
+     * Returns the problem in a row of a file.
      *
-     * @param file identifies its contents
-     * @param open opens the file, if nobody has
+     * @param file a cache key that identifies the file's contents
+     * @param open opens the file if no reader is cached
      */
     Problem problem(String file, long row, Supplier<ProblemReader> open) {
         if (readers.size() > MOST_READERS) {
@@ -43,7 +43,7 @@ final class ProblemCache {
         return block(new Key(file, place.group()), reader).get(place.row());
     }
 
-    /** Two lanes may read the same block side by side; the second then takes the place of the first. */
+    /** Returns a row group's problems. Two lanes may read it concurrently; the second copy then replaces the first. */
     private List<Problem> block(Key key, ProblemReader reader) {
         synchronized (this) {
             Block known = blocks.get(key);
@@ -68,7 +68,7 @@ final class ProblemCache {
         }
     }
 
-    /** Bytes of what is kept. */
+    /** Returns the cache's current size in bytes. */
     synchronized long bytes() {
         return bytes;
     }

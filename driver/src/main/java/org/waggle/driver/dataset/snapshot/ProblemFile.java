@@ -11,7 +11,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.validation.ExtraText;
 
-/** One Parquet file of problems, in row groups small enough to be read for a single one; pages carry checksums. */
+/** Writes a Parquet file of problems, with page checksums and row groups small enough for random access. */
 final class ProblemFile implements AutoCloseable {
     static final MessageType SCHEMA = MessageTypeParser.parseMessageType("""
             message problem {
@@ -31,7 +31,7 @@ final class ProblemFile implements AutoCloseable {
         this.writer = writer;
     }
 
-    /** Begins a file, which is abandoned if it is closed before {@link #finish}. */
+    /** Creates a file, which is discarded if it is closed before {@link #finish}. */
     static ProblemFile create(Storage storage, Path path) throws IOException {
         return new ProblemFile(path, new RowGroupWriter(storage, path, SCHEMA));
     }
@@ -50,7 +50,7 @@ final class ProblemFile implements AutoCloseable {
         return path;
     }
 
-    /** Makes the file appear, and returns its length in bytes. */
+    /** Commits the file and returns its length in bytes. */
     long finish() throws IOException {
         return writer.finish();
     }
@@ -60,7 +60,6 @@ final class ProblemFile implements AutoCloseable {
         writer.close();
     }
 
-    /** The problem in a row. */
     static Problem problem(Group row) {
         return new Problem(
                 row.getString("id", 0),

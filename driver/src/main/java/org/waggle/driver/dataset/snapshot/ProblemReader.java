@@ -19,15 +19,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ParquetReaders;
 
-/**
- * Reads the problems of one file by row group.
- *
- * @param storage where it lies
- * @param path the file
- * @param footer where its row groups are
- */
+/** Reads the problems of one Parquet file, one row group at a time. */
 record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
-    /** Reads where the row groups are. */
+    /** Reads the file's footer, which locates the row groups. */
     static ProblemReader open(Storage storage, Path path) {
         try (ParquetFileReader reader = ParquetReaders.open(storage, path)) {
             return new ProblemReader(storage, path, reader.getFooter());
@@ -36,7 +30,7 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
         }
     }
 
-    /** The row group that a row from 0 lies in. */
+    /** Locates a row by its zero-based index in the file. */
     Place place(long row) {
         long left = row;
         List<BlockMetaData> groups = footer.getBlocks();
@@ -83,11 +77,6 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
                 e);
     }
 
-    /**
-     * Where a row lies.
-     *
-     * @param group number of the row group
-     * @param row number within it
-     */
+    /** A row's location: the index of its row group, and its index within that group. */
     record Place(int group, int row) {}
 }

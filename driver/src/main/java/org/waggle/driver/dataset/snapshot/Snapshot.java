@@ -59,20 +59,19 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Reads a dataset's files and writes what becomes of them: problems in the order of their question's hash, a file for
- * each bucket and split. One shuffle; the driver sees counts and the names of files.
+ * Converts a dataset into a snapshot: problems sorted by question hash, in one file per bucket and split. Writing takes
+ * one shuffle, and the driver receives only counts and file names.
  *
- * @param spark the session
- * @param settings what the recipe says
- * @param model whose tokens are counted; null: none are, and no problem is too long
- * @param needs what the recipe can't do without
+ * @param settings the recipe's task settings
+ * @param model the model whose tokenizer measures lengths, or null to skip length checks
+ * @param needs the recipe's requirements on rows
  * @param observed collects the columns of the rows
  */
 public record Snapshot(
         JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs, ObservedSchema observed) {
     private static final long BUCKET_BYTES = 128L << 20;
 
-    /** A snapshot of which no row has been read. */
+    /** Creates a snapshot writer that has observed no columns yet. */
     public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs) {
         this(spark, settings, model, needs, ObservedSchema.on(spark));
     }
@@ -84,7 +83,7 @@ public record Snapshot(
         return checked(write(storage, folder, all, List.of()), all);
     }
 
-    /** Refuses names of columns that no row has. */
+    /** Rejects configured column names that no row has. */
     private SnapshotManifest checked(SnapshotManifest manifest, Origin origin) {
         long problems = manifest.counts().entrySet().stream()
                 .filter(count -> count.getKey().isKept())
@@ -103,10 +102,10 @@ public record Snapshot(
         return manifest;
     }
 
-    /** Writes the snapshot of what has come into a folder, and its manifest last. */
+    /** Writes a snapshot of the newly arrived data into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder, Arrivals arrivals) {
         Storage storage = storage();
-        // Further files of held-out problems are read whole each time.
+        // Separate held-out files are reread in full by each run, so they need no carrying over.
         List<String> before = settings.heldOut() instanceof HeldOut.Share
                 ? arrivals.heldOutBefore()
                         .map(data -> HeldOutBefore.files(storage, data))
@@ -116,7 +115,7 @@ public record Snapshot(
         storage.makeFolder(folder);
         arrivals.watermark().write(storage, folder);
         SnapshotManifest manifest = write(storage, folder, arrivals.rows(), before);
-        // What has come since may lack a column that earlier files have.
+        // New data may lack a column that earlier files have, so only the first run is checked.
         return arrivals.heldOutBefore().isEmpty() ? checked(manifest, arrivals.rows()) : manifest;
     }
 
@@ -165,7 +164,7 @@ public record Snapshot(
 
     private List<Row> decontaminated(
             org.apache.spark.sql.Dataset<Row> rows, Decontamination.NGrams grams, int buckets, Path folder) {
-        // They are looked at three times, and their tokens were counted.
+        // Persisted because the rows are scanned three times, and each scan would tokenize them again.
         org.apache.spark.sql.Dataset<Row> kept = rows.persist(StorageLevel.DISK_ONLY());
         try {
             org.apache.spark.sql.Dataset<Row> heldOut =
@@ -267,7 +266,7 @@ public record Snapshot(
         ColumnSummary columns = new ColumnSummary(settings, needs, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
-                // Which older runs have without these keys.
+                // Omit these defaults to match the manifests of older runs.
                 settings.toString()
                         .replaceAll(", (decontaminate=None\\[]|truncate=NONE|preprocessing=Standard\\[])", ""),
                 counts,

@@ -19,15 +19,15 @@ import org.waggle.driver.dataset.source.SourceFile;
 import org.waggle.driver.dataset.validation.Fate;
 
 /**
- * What a snapshot consists of; written last, as {@code manifest.json}, it makes the snapshot visible.
+ * Lists a snapshot's contents. It is written last, as {@code manifest.json}, and commits the snapshot.
  *
- * @param version number of this format
- * @param settings the task of the recipe, as text, for people
- * @param counts what became of the rows
- * @param parts the files, in their order
+ * @param version the format version
+ * @param settings the recipe's task as human-readable text
+ * @param counts row counts by status
+ * @param parts the snapshot's files, in order
  * @param sources the files that were read
- * @param dropped why rows make no problem, the commonest reason first
- * @param absent how many of the problems have no value in a column, by its name in the recipe
+ * @param dropped the reasons for invalid rows, most common first
+ * @param absent the number of problems that lack each column, by its name in the recipe
  * @param summary lines that describe the files, the format and the columns
  * @param sourceColumns the columns that rewards receive under their own names
  */
@@ -52,21 +52,18 @@ public record SnapshotManifest(
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
     /**
-     * A file of problems.
+     * A file of problems from a single split.
      *
-     * @param file its name in the snapshot's folder
-     * @param split all of its problems are in it
-     * @param rows number of problems
-     * @param bytes its length
+     * @param file its name in the snapshot folder
+     * @param rows the number of problems
+     * @param bytes the file size
      */
     record Part(String file, Split split, long rows, long bytes) implements Serializable {}
 
     /**
-     * Rows that make no problem.
+     * The number of rows dropped as invalid for one reason.
      *
-     * @param reason why
-     * @param rows how many
-     * @param example where one of them stands; empty if that isn't known
+     * @param example the location of one such row; empty if unknown
      */
     record Dropped(String reason, long rows, String example) {}
 
@@ -82,7 +79,7 @@ public record SnapshotManifest(
         return counts.containsKey(Fate.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
     }
 
-    /** Makes the snapshot in a folder visible. */
+    /** Writes the manifest, which commits the snapshot in the folder. */
     public void write(Storage storage, Path folder) {
         try {
             storage.replace(
@@ -94,9 +91,9 @@ public record SnapshotManifest(
     }
 
     /**
-     * The snapshot in a folder, if there is a whole one.
+     * Reads a folder's manifest; empty if the folder holds no complete snapshot.
      *
-     * @throws RunException if it is damaged
+     * @throws RunException if the snapshot is corrupt
      */
     public static Optional<SnapshotManifest> read(Storage storage, Path folder) {
         Path file = new Path(folder, NAME);

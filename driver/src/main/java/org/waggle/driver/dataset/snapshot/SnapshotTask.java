@@ -18,15 +18,14 @@ import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
 
 /**
- * A dataset whose files have been read: problems come from the snapshot, wherever they are asked for.
+ * A task that reads problems from a dataset snapshot, on the driver or any executor.
  *
- * @param settings what the recipe says
- * @param hadoop Hadoop's settings
- * @param folder the snapshot
- * @param parts its files
- * @param absent names of the columns that some of its problems have no value in
+ * @param settings the recipe's task settings
+ * @param folder the snapshot folder
+ * @param parts the snapshot's files
+ * @param absent the columns that are missing in some problems
  * @param sourceColumns the columns that rewards receive under their own names
- * @param id tells this snapshot from an earlier one in the same folder, whose rows a JVM may have cached
+ * @param id distinguishes this snapshot from an earlier one in the same folder, whose rows a JVM may have cached
  */
 public record SnapshotTask(
         RowTask settings,
@@ -98,7 +97,7 @@ public record SnapshotTask(
         Set<String> columns = new TreeSet<>(settings.columns().keySet());
         columns.removeIf(role -> !RowTask.reachesRewards(role));
         settings.orderColumn().ifPresent(column -> columns.remove(RowTask.ORDER));
-        // An answer may be an empty text, which isn't the same as none.
+        // An empty answer is valid, and differs from a missing one.
         if (!absent.contains(RowTask.ANSWER)) {
             columns.remove(RowTask.ANSWER);
         }

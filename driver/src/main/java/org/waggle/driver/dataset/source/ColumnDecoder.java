@@ -14,9 +14,9 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /**
- * Reads rows of typed columns, each made text by Spark.
+ * Decodes rows whose typed columns Spark has converted to strings.
  *
- * @param columns the columns that are wanted
+ * @param columns the selected columns
  * @param hasStructArguments see {@link RowDecoder#hasStructArguments}
  */
 record ColumnDecoder(List<Column> columns, boolean hasStructArguments) implements RowDecoder {
@@ -24,21 +24,20 @@ record ColumnDecoder(List<Column> columns, boolean hasStructArguments) implement
     private static final Pattern FINITE = Pattern.compile("-?[0-9.]{1,400}(E[-+]?[0-9]{1,3})?");
 
     /**
-     * A column.
+     * A column to decode.
      *
      * @param name its name in the file
-     * @param kind how its text is meant
-     * @param jsonPaths where it holds JSON text; see {@link JsonColumns}
+     * @param jsonPaths the paths within it that hold JSON text; see {@link JsonColumns}
      */
     record Column(String name, Kind kind, List<String> jsonPaths) implements java.io.Serializable {}
 
-    /** How the text of a column is meant. */
+    /** How a column's string is parsed. */
     enum Kind {
-        /** As it is. */
+        /** Kept as a string. */
         TEXT,
-        /** As a number, without the exponent or the zero that Spark gives a fraction's type. */
+        /** Parsed as a number, dropping the exponent and trailing zeros that Spark prints for fractional types. */
         NUMBER,
-        /** As JSON. */
+        /** Parsed as JSON. */
         JSON
     }
 

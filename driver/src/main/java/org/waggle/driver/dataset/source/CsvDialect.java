@@ -15,16 +15,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a CSV file separates its values and its lines.
+ * The delimiter, quoting and line endings of a CSV file.
  *
- * @param separator between values
- * @param escape stands before a quote within a quoted value
- * @param above number of characters before the names: of a first line that declares the separator, for spreadsheets
- * @param isPadded whether a blank follows each separator, which belongs to no value
- * @param hasMixedLines whether lines end as on Windows first, and then without a carriage return
+ * @param escape the character that escapes a quote within a quoted value
+ * @param above the number of characters before the header, taken up by a spreadsheet's {@code sep=} line
+ * @param isPadded whether each separator is followed by a space that is not part of the value
+ * @param hasMixedLines whether the file starts with CRLF line endings and later uses LF
  */
 record CsvDialect(String separator, char escape, int above, boolean isPadded, boolean hasMixedLines) {
-    /** A quote behind a backslash, where RFC 4180 allows none: so Spark and Hive write quotes within a value. */
+    /** Matches a backslash-escaped quote, as Spark and Hive write it, in a position where RFC 4180 allows no quote. */
     private static final Pattern BACKSLASHED = Pattern.compile("\\\\\"[^,;|\"\\s]");
 
     private static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
@@ -36,11 +35,10 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
     private static final int MOST_COLUMNS = 20_480;
 
     /**
-     * The dialect of a file.
+     * Detects a file's dialect.
      *
-     * @param head what the text begins with
-     * @param wanted the columns that are looked for: by commas, if they are found so, as the format's name says; empty
-     *     where nobody knows them yet
+     * @param head the start of the file
+     * @param wanted the required columns, or empty if not yet known; the comma is preferred if it yields them all
      */
     static CsvDialect of(String head, Set<String> wanted) {
         Matcher declared = DECLARED.matcher(head);
@@ -59,7 +57,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         return fitted(separator, 0, head, wanted);
     }
 
-    /** Number of the line that has the names of all wanted columns, where something stands above it. */
+    /** Searches the first lines for a header with all required columns, and returns its line number. */
     static OptionalLong lineOfNames(String head, Set<String> wanted) {
         for (String separator : SEPARATORS) {
             CsvParser parser = new CsvDialect(separator, escape(head), 0, false, false).parser(head);
@@ -82,7 +80,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
 
     private static CsvDialect fitted(String found, int above, String head, Set<String> wanted) {
         @Nullable String[] names = header(head, found);
-        // A single column needs no separator: what looks like one belongs to its text.
+        // In a single-column file, separator characters are part of the value.
         String separator = names.length == 1 ? NONE : found;
         // A recipe that names a column with its leading space, as stored ones may, keeps the spaces.
         boolean isPadded = names.length > 1
@@ -102,7 +100,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         return first == null ? new String[0] : first;
     }
 
-    /** Whether lines that end as the first one does have others in them, and so too many values. */
+    /** Returns whether splitting only at CRLF merges LF-terminated lines into records with too many values. */
     private boolean joinsLines(String head, int columns) {
         if (!WINDOWS.matcher(head).lookingAt()) {
             return false;
@@ -117,11 +115,11 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         return false;
     }
 
-    /** Whether a text is several lines with the right number of values, if each line feed ends one. */
+    /** Returns whether splitting the text at LF yields several lines with the right number of values. */
     private boolean areLines(String text, int columns) {
         CsvParser parser = new CsvDialect(separator, escape, 0, isPadded, true).parser(text);
         List<@Nullable String[]> lines = parser.parseAll();
-        // The last one may be cut off.
+        // The last line may be truncated.
         return lines.size() > 1
                 && lines.stream().limit(lines.size() - 1).allMatch(line -> line.length == columns || isBlank(line));
     }
@@ -130,17 +128,17 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         return Arrays.stream(line).allMatch(value -> value == null || value.isBlank());
     }
 
-    /** A parser that has begun with a whole file. */
+    /** Starts parsing a whole file. */
     CsvParser parser(Reader file) {
         return parser(file, BUFFER, MOST_COLUMNS);
     }
 
-    /** A parser that has begun with a text that is short. */
+    /** Starts parsing a short string. */
     CsvParser parser(String text) {
         return parser(new StringReader(text), text.length() + 2, text.length() + 2);
     }
 
-    /** With Spark's settings, quotes as RFC 4180 has them. */
+    /** Starts a parser with Spark's settings, except that quoting follows this dialect (RFC 4180 by default). */
     private CsvParser parser(Reader text, int buffer, int mostColumns) {
         CsvParserSettings settings = new CsvParserSettings();
         settings.getFormat().setDelimiter(separator);

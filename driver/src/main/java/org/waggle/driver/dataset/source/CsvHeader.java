@@ -11,17 +11,17 @@ import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 
 /**
- * Names of the columns of a CSV file.
+ * The column names of a CSV file.
  *
- * @param names one for each column; those without are numbered from {@code _c0}, as Spark does
- * @param named number of columns up to the last that has a name of its own
+ * @param names one per column; unnamed columns are called {@code _c0} and so on by position, as in Spark
+ * @param named the number of columns up to and including the last named one
  */
 record CsvHeader(List<String> names, int named) {
     /**
-     * The names in a line. Spark numbers those that are the same but for their letters' case, and recipes may say so;
-     * else a name that is there once stays as it is.
+     * Parses a header line, appending the column index to duplicate names. Spark also does that to names that differ
+     * only in case; here those get the index only if the recipe uses it.
      *
-     * @param wanted names in the recipe
+     * @param wanted the column names in the recipe
      */
     static CsvHeader of(@Nullable String[] line, Collection<String> wanted) {
         List<String> names = new ArrayList<>();
@@ -48,12 +48,12 @@ record CsvHeader(List<String> names, int named) {
         return Arrays.stream(line).filter(name::equalsIgnoreCase).count() > 1;
     }
 
-    /** The first wanted column that isn't there. */
+    /** Returns the first required column that is missing. */
     Optional<String> missing(Set<String> wanted) {
         return wanted.stream().filter(name -> column(name) < 0).findFirst();
     }
 
-    /** Number of the column that a name in a recipe means, from 0; -1 if there is none, or it isn't clear which. */
+    /** Returns the zero-based index of a column named in the recipe, or -1 if it is missing or ambiguous. */
     int column(String wanted) {
         try {
             return ColumnPath.step(names, wanted)

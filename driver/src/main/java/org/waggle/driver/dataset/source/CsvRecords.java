@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 
-/** The rows of a CSV file; those without a value are none. */
+/** Reads the rows of a CSV file, skipping blank ones. */
 final class CsvRecords implements DataRecord.Reader {
     private final DataText text;
     private final Set<String> wanted;
@@ -26,20 +26,20 @@ final class CsvRecords implements DataRecord.Reader {
     private long lines;
 
     /**
-     * What a record consists of.
+     * A parsed CSV record.
      *
-     * @param values empty ones are null
-     * @param number of the line it begins in, from 1
-     * @param raw as it is written
+     * @param values the fields, with null for empty ones
+     * @param number the one-based line number where the record starts
+     * @param raw the unparsed text
      */
     private record Line(@Nullable String[] values, long number, String raw) {}
 
     /**
-     * Finds the columns.
+     * Detects the dialect and reads the header.
      *
-     * @param file for messages
-     * @param wanted names that the recipe has
-     * @throws RunException if one isn't there
+     * @param file the file name, for error messages
+     * @param wanted the column names in the recipe
+     * @throws RunException if one of those columns is missing
      */
     CsvRecords(String file, DataText text, Set<String> wanted) throws IOException {
         this.text = text;
@@ -79,7 +79,7 @@ final class CsvRecords implements DataRecord.Reader {
     public @Nullable DataRecord next() throws IOException {
         Line line = line();
         while (line != null && Arrays.equals(line.values(), names)) {
-            // Several files that were joined: each brings its names.
+            // Skip the repeated headers of concatenated files.
             line = line();
         }
         if (line == null) {
@@ -99,7 +99,7 @@ final class CsvRecords implements DataRecord.Reader {
         return DataRecord.wrong(line.number(), misfit(line));
     }
 
-    /** The next line with a value. */
+    /** Returns the next non-blank record, or null at the end of the file. */
     private @Nullable Line line() throws IOException {
         while (waiting.isEmpty()) {
             @Nullable String[] values = parsed();
@@ -130,7 +130,7 @@ final class CsvRecords implements DataRecord.Reader {
         }
     }
 
-    /** Without what another kind of line ends than the first one leaves. */
+    /** Removes the carriage returns left over from mixed line endings. */
     private Line cleaned(Line line) {
         @Nullable String[] values = line.values();
         int last = values.length - 1;
@@ -147,7 +147,7 @@ final class CsvRecords implements DataRecord.Reader {
         return line;
     }
 
-    /** Lines that end without the carriage return that others have. */
+    /** Reparses a record by splitting at LF, for CRLF files in which some lines lack the CR. */
     private List<Line> apart(Line line) {
         CsvDialect byLineFeeds = new CsvDialect(dialect.separator(), dialect.escape(), 0, dialect.isPadded(), true);
         CsvParser parts = byLineFeeds.parser(line.raw());
@@ -175,8 +175,8 @@ final class CsvRecords implements DataRecord.Reader {
     }
 
     /**
-     * Whether there is a value for each column that is wanted, and none behind the columns with names: a separator in a
-     * text without quotes moves them on.
+     * Returns whether the record has a field for every required column and no value past the named ones. An unquoted
+     * separator in a text would shift values there.
      */
     private boolean fits(Line line) {
         int last = wanted.stream().mapToInt(header::column).max().orElse(0);
@@ -185,7 +185,7 @@ final class CsvRecords implements DataRecord.Reader {
         return length > last && (length <= end || CsvDialect.isBlank(Arrays.copyOfRange(line.values(), end, length)));
     }
 
-    /** Whether a quote has taken in all lines to the file's end. */
+    /** Returns whether an unclosed quote has consumed the rest of the file. */
     private boolean isOpen(Line line) {
         String last = line.values()[line.values().length - 1];
         return parser.getContext().isStopped()

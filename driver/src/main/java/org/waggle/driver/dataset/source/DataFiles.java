@@ -29,10 +29,10 @@ public record DataFiles(Storage storage, DataFormat format) {
     private static final Pattern ESCAPED_URI =
             Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:/(?:[^%]*+%\\p{XDigit}{2})++[^%]*");
 
-    /** Such as .git, and what an unfinished job leaves behind. */
+    /** Matches hidden paths, such as .git and the leftovers of unfinished jobs. */
     private static final Pattern HIDDEN = Pattern.compile("(^|/)[._]");
 
-    /** Cameras name photos _DSC0001.JPG. */
+    /** Matches hidden paths in image folders, but not camera file names such as _DSC0001.JPG. */
     private static final Pattern HIDDEN_IMAGE = Pattern.compile("(^|/)(\\.|(__[^/]*|_temporary)/)");
 
     /** Returns the training files, at least one; all data files if there are only validation and test splits. */
@@ -165,7 +165,7 @@ public record DataFiles(Storage storage, DataFormat format) {
         try {
             List<FileStatus> named = named(path);
             if (named.isEmpty() && ESCAPED_URI.matcher(path).matches()) {
-                // Hadoop reads %20 literally, while Path.toUri() and Python's as_uri() mean a blank.
+                // Hadoop reads %20 literally, while Path.toUri() and Python's as_uri() use it for a space.
                 named = named(URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8));
             }
             if (named.isEmpty()) {
@@ -187,7 +187,7 @@ public record DataFiles(Storage storage, DataFormat format) {
         return RunException.input("Cannot read data %s: there is no such file or folder", path);
     }
 
-    /** Returns what a pattern matches; else the file of that very name, such as {@code train[1].jsonl}. */
+    /** Returns a glob's matches or, if none, the file with that literal name, such as {@code train[1].jsonl}. */
     private List<FileStatus> named(String path) throws IOException {
         // A scheme is followed by a slash: another colon belongs to a name.
         int colon = path.indexOf(':');

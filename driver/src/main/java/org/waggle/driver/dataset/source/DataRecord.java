@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /**
- * What a file has for one row.
+ * One undecoded row of a data file.
  *
- * @param text the bytes of a line, or columns by name as JSON; empty if something is wrong
- * @param line number of the line it begins in, from 1; 0 if nobody has counted
- * @param wrong what is wrong with it; empty if nothing is
+ * @param text the line's bytes, or the columns as a JSON object; empty if the record is invalid
+ * @param line the one-based line number where the record starts; 0 if unknown
+ * @param wrong why the record is invalid; empty if it is valid
  */
 record DataRecord(byte[] text, long line, String wrong) {
     private static final byte[] NOTHING = new byte[0];
@@ -34,7 +34,7 @@ record DataRecord(byte[] text, long line, String wrong) {
 
     /** Reads the records of a file, one after the other. */
     interface Reader extends Closeable {
-        /** The next one; null after the last. */
+        /** Returns the next record, or null at the end. */
         @Nullable
         DataRecord next() throws IOException;
     }

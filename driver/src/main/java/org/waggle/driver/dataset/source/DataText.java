@@ -13,14 +13,14 @@ import java.nio.charset.StandardCharsets;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
 /**
- * The characters of a file, which is UTF-8 unless its first bytes say otherwise. A byte-order mark is no part of them.
- * However much a small file unpacks to, a single record has a bound.
+ * Decodes a file as UTF-8, unless its first bytes indicate another encoding, and skips any byte-order mark. Record size
+ * is limited, however large the file is once decompressed.
  */
 final class DataText extends FilterReader {
-    /** Stands for what can't be decoded: half of a pair, which no decoder gives. */
+    /** Replaces undecodable bytes. It is a lone surrogate, which no decoder produces. */
     static final char UNDECODABLE = '\uDFFF';
 
-    /** How many characters are looked at to see how a file is written. */
+    /** The number of leading characters used to detect a file's format. */
     static final int HEAD = 1 << 16;
 
     private static final int READ_AHEAD = 1 << 21;
@@ -64,7 +64,9 @@ final class DataText extends FilterReader {
         }
     }
 
-    /** By the byte-order mark; or by where the zeros are, as text has none. */
+    /**
+     * Detects the encoding from the byte-order mark or, since text contains no NULs, from the positions of zero bytes.
+     */
     private static Charset charset(byte[] first) {
         if (first.length < Integer.BYTES) {
             return StandardCharsets.UTF_8;
@@ -84,17 +86,17 @@ final class DataText extends FilterReader {
         return charset.equals(StandardCharsets.UTF_8);
     }
 
-    /** What the text begins with: at most {@link #HEAD} characters. */
+    /** Returns the start of the text, at most {@link #HEAD} characters. */
     String head() {
         return head;
     }
 
-    /** Whether {@link #head} is all of it. */
+    /** Returns whether {@link #head} is the whole text. */
     boolean isShort() {
         return head.length() < HEAD;
     }
 
-    /** Says that a record ends here. */
+    /** Marks the end of a record, which resets the count toward the size limit. */
     void recordEnds() {
         taken = 0;
     }

@@ -9,22 +9,23 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Consecutive bytes of a file: the lines that begin in them, or the whole file where it can't be cut.
+ * A byte range of a file. It covers the lines that start in it; if the file is not splittable, the first part covers
+ * all of it.
  *
- * @param file its URI
- * @param start the first byte
- * @param length number of bytes
- * @param fileLength number of bytes of the whole file
+ * @param file the file's URI
+ * @param start the offset of the first byte
+ * @param length the range's length in bytes
+ * @param fileLength the whole file's length in bytes
  */
 record FilePart(String file, long start, long length, long fileLength) implements Serializable {
-    /** What opening a file counts, in bytes, when parts are dealt to tasks: as Spark has it. */
+    /** The cost of opening a file, in bytes, when balancing tasks. Equal to Spark's default. */
     private static final long OPENING = 4L << 20;
 
     /**
-     * Cuts files into parts and deals them to tasks of about the same work, the way Spark does.
+     * Splits files into parts and packs them into tasks of similar size, as Spark does.
      *
-     * @param mostBytes of a task
-     * @param cores how many tasks run side by side
+     * @param mostBytes the maximum bytes per task
+     * @param cores the number of concurrent tasks
      * @return the parts of each task
      */
     static List<List<FilePart>> dealt(List<FileStatus> files, long mostBytes, int cores) {

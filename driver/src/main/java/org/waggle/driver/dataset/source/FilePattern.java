@@ -11,13 +11,9 @@ import org.apache.hadoop.fs.GlobFilter;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
 
-/**
- * Finds what a pattern means, as {@link FileSystem#globStatus} does, which fails where a name has a colon.
- *
- * @param files where it looks
- */
+/** Expands glob patterns. It replaces {@link FileSystem#globStatus}, which fails on names that contain a colon. */
 record FilePattern(FileSystem files) {
-    /** The files and folders, of each only one; none if nothing fits. */
+    /** Returns the files and folders that match the pattern, if any. */
     List<FileStatus> fitting(Path pattern) throws IOException {
         List<FileStatus> fitting = new ArrayList<>();
         for (String each : GlobExpander.expand(pattern.toUri().getPath())) {
@@ -32,7 +28,7 @@ record FilePattern(FileSystem files) {
         return fitting;
     }
 
-    /** What is at a path: one thing or none. */
+    /** Returns the status of a literal path, or an empty list if it is missing or inaccessible. */
     List<FileStatus> existing(Path path) throws IOException {
         try {
             return List.of(files.getFileStatus(path));
@@ -41,7 +37,10 @@ record FilePattern(FileSystem files) {
         }
     }
 
-    /** A folder that nobody has looked at: on some stores one may read what is in it, but not what is above. */
+    /**
+     * Returns a folder status without any I/O, because some stores grant access to a folder's contents but not its
+     * parents.
+     */
     private static FileStatus folder(Path path) {
         return new FileStatus(0, true, 0, 0, 0, path);
     }

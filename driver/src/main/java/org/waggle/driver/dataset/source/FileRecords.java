@@ -25,12 +25,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * Reads files of text, however people have saved them: packed, in UTF-16, with other separators, or as one JSON list.
+ * Reads records from data files, handling compression, UTF-16, other CSV separators and top-level JSON arrays.
  *
  * @param format any but PARQUET
- * @param wanted names of columns
- * @param hadoop Hadoop's settings
- * @param tasks the parts that each task reads
+ * @param wanted the required column names
+ * @param tasks the file parts that each Spark task reads
  */
 record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage hadoop, List<List<FilePart>> tasks)
         implements MapPartitionsFunction<Long, Row> {
@@ -49,7 +48,7 @@ record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage ha
         return rows;
     }
 
-    /** The records that begin in a part; null if another part has them all. */
+    /** Opens the records that start in a part. Returns null for all but the first part of an unsplittable file. */
     DataRecord.@Nullable Reader open(Storage storage, FilePart part) throws IOException {
         PackedFile file = new PackedFile(storage, part.path());
         if (format == DataFormat.ARROW) {
@@ -84,7 +83,7 @@ record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage ha
         return isLines ? new TextLines(text) : new JsonValues(text);
     }
 
-    /** The rows of some parts of files, of which one is open at a time. */
+    /** Iterates over the rows of several file parts, opening one at a time. */
     private final class Rows implements Iterator<Row>, Closeable {
         private final Deque<FilePart> parts;
         private final Storage storage;

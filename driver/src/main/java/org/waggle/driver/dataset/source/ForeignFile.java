@@ -5,9 +5,9 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 
-/** Tells what a file is that can't be the text that its recipe says. */
+/** Rejects files that are not in the recipe's text format, and reports what they are instead. */
 final class ForeignFile {
-    /** What is wrong with a row that can't be decoded, in a file that is UTF-8 otherwise. */
+    /** The error for an undecodable row in an otherwise valid UTF-8 file. */
     static final String NOT_UTF8 = "it is not UTF-8 (save the file as UTF-8)";
 
     private static final Map<String, String> BEGINNINGS = Map.of(
@@ -23,8 +23,8 @@ final class ForeignFile {
     private ForeignFile() {}
 
     /**
-     * Refuses a file by what it begins with. A file is in another encoding if no letter beyond ASCII is UTF-8; else it
-     * has damaged rows.
+     * Rejects a file whose start shows the wrong format or encoding. The encoding counts as wrong only if no non-ASCII
+     * character decodes; otherwise just some rows are corrupt.
      */
     static void refuse(Path file, String head) {
         refuse(file, head, BEGINNINGS);
@@ -39,7 +39,7 @@ final class ForeignFile {
         }
     }
 
-    /** Refuses what a failed download leaves in place of a file of any type. */
+    /** Rejects a Git LFS pointer or web page that a failed download left in place of a file of any type. */
     static void refusePlaceholder(Path file, String head) {
         refuse(file, head, PLACEHOLDERS);
     }

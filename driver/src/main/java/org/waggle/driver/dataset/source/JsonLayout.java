@@ -4,15 +4,15 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import java.io.IOException;
 
-/** Tells a file with one JSON object a line from one that is a list of them, or has them over several lines. */
+/** Distinguishes JSON Lines from a JSON array or from objects that span several lines. */
 final class JsonLayout {
     private JsonLayout() {}
 
     /**
-     * Whether each line is to be read by itself; also where that fails, unless the text makes sense otherwise.
+     * Returns whether to parse the file as JSON Lines, which is also the fallback when no layout fits.
      *
-     * @param head what the text begins with
-     * @param isWhole whether it is all of it
+     * @param head the start of the file
+     * @param isWhole whether {@code head} is the whole file
      */
     static boolean isLines(String head, boolean isWhole) {
         int begin = letter(head, 0);
@@ -38,7 +38,7 @@ final class JsonLayout {
         }
     }
 
-    /** Place of the first letter that isn't white space. */
+    /** Returns the index of the next non-whitespace character, or the text's length. */
     private static int letter(String text, int from) {
         int at = from;
         while (at < text.length() && text.charAt(at) <= ' ') {

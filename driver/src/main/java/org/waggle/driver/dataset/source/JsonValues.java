@@ -13,12 +13,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.schema.Values;
 
-/** The objects of a text that is one list of them, or has one after the other over any number of lines. */
+/** Reads objects from a JSON array, or from a sequence of objects that may each span several lines. */
 final class JsonValues implements DataRecord.Reader {
     private static final ObjectReader ONE =
             LineDecoder.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    /** As it is written: all letters beyond ASCII are escaped. */
+    /** The marker for undecodable bytes as it appears in serialized JSON, where non-ASCII characters are escaped. */
     private static final String UNDECODABLE = "\\u%04X".formatted((int) DataText.UNDECODABLE);
 
     private final DataText text;

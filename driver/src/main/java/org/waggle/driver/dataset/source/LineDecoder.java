@@ -20,15 +20,15 @@ import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * Reads lines, strictly: what isn't UTF-8 is refused, not replaced.
+ * Decodes lines strictly: invalid UTF-8 is rejected, not replaced.
  *
- * @param format how the file is written: lines of text are a column, all else is JSON by now
+ * @param format the file format; a plain text line becomes one column, and all other formats arrive as JSON
  */
 record LineDecoder(DataFormat format) implements RowDecoder {
     /** Column of a text file. */
     static final String TEXT = "text";
 
-    /** Numbers keep their digits. What is written is ASCII, so that half of a pair comes back as it was. */
+    /** Preserves the digits of numbers, and writes only ASCII so that lone surrogates survive a round trip. */
     static final ObjectMapper JSON = JsonMapper.builder(SizeLimit.jsonFactory())
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -91,7 +91,7 @@ record LineDecoder(DataFormat format) implements RowDecoder {
         return node;
     }
 
-    /** What Jackson says is wrong, without where it has it from. */
+    /** Returns Jackson's error message without the source location. */
     static String said(JsonProcessingException e) {
         String said = e.getOriginalMessage().lines().findFirst().orElse("");
         int source = said.indexOf(" (start marker at [Source");

@@ -8,15 +8,15 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.waggle.driver.spark.SparkTypes;
 import scala.math.BigInt;
 
-/** Where rows lie. */
+/** The source of a dataset's rows: files or a table. */
 public sealed interface Origin {
-    /** Bytes of them, about. */
+    /** Returns the estimated size in bytes. */
     long bytes();
 
     /** The files, for the manifest. */
     List<SourceFile> files();
 
-    /** Files that were found. */
+    /** Rows stored in files. */
     record Files(List<FileStatus> found) implements Origin {
         /** Copies the list. */
         public Files {
@@ -36,12 +36,15 @@ public sealed interface Origin {
         }
     }
 
-    /** A table, or some rows of it; only Spark knows where they lie. */
+    /** A table or query result, whose storage only Spark knows. */
     record Rows(Dataset<Row> rows) implements Origin {
-        /** More than that is no estimate, but that Spark has none. */
+        /** A size of at least this many bytes means that Spark has no estimate. */
         private static final long KNOWN = 1L << 45;
 
-        /** At most those of the tables that are read: of a join Spark knows no more than the product of both sides. */
+        /**
+         * Returns Spark's estimate, capped at the input tables' total, because Spark sizes a join as the product of its
+         * sides.
+         */
         @Override
         public long bytes() {
             LogicalPlan plan = rows.queryExecution().optimizedPlan();

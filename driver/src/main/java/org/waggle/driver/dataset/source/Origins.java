@@ -10,12 +10,7 @@ import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Table;
 
-/**
- * Finds the rows that a task means.
- *
- * @param spark the session that knows the tables
- * @param storage where files lie
- */
+/** Resolves a task's settings to the files or table that hold its rows. */
 public record Origins(SparkSession spark, Storage storage) {
     /**
      * All rows but those of {@link #heldOut}.
@@ -34,7 +29,7 @@ public record Origins(SparkSession spark, Storage storage) {
                         + " {type: table, sql: \"SELECT … FROM parquet.`runs/a/rollouts`\"})");
     }
 
-    /** Rows that are only measured on; nothing if those are a share of all. */
+    /** Returns the separate held-out data, or empty if the held-out set is a fraction of all rows. */
     public Optional<Origin> heldOut(RowTask task) {
         if (task.heldOut() instanceof HeldOut.Files other && task instanceof Dataset files) {
             return Optional.of(

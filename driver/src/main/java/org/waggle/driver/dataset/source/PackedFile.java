@@ -14,18 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
 
 /**
- * A file that may be compressed. Gzip and Zstandard are known by the file's first bytes: a browser that has unpacked
- * one leaves it its name. For Zstandard, Hadoop would want a native library of its own.
- *
- * @param storage where it lies
- * @param path the file
+ * A file that may be compressed. Gzip and Zstandard are detected by their magic bytes, because a browser may decompress
+ * a download without renaming it. Zstandard bypasses Hadoop's codec, which needs its own native library.
  */
 record PackedFile(Storage storage, Path path) {
     private static final int GZIP = 0x8B1F;
     private static final int ZSTANDARD = 0xFD2FB528;
     private static final int SKIPPED_FRAME = 0x184D2A50;
 
-    /** Opens it as it was before it was compressed. */
+    /** Opens a stream of the decompressed contents. */
     InputStream open() throws IOException {
         BufferedInputStream in =
                 new BufferedInputStream(storage.fileSystem(path).open(path), 1 << 16);
@@ -50,7 +47,10 @@ record PackedFile(Storage storage, Path path) {
         }
     }
 
-    /** Whether Hadoop finds lines from any byte on; what {@link #open} alone can unpack is read from the beginning. */
+    /**
+     * Returns whether Hadoop can split the file. One that only {@link #open} can decompress must be read from the
+     * start.
+     */
     boolean isCuttable() throws IOException {
         CompressionCodec codec = codec();
         if (codec instanceof SplittableCompressionCodec) {

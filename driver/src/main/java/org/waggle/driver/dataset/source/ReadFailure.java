@@ -9,9 +9,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.files.ClusterFailures;
 
-/** Tells what Spark says of files that it can't read from what else may go wrong. */
+/** Translates Spark's errors about unreadable files into user-facing input errors. */
 public final class ReadFailure {
-    /** Conditions of Spark's that a user's files or columns are the cause of. */
+    /** Matches the Spark error conditions caused by the user's files or columns. */
     private static final Pattern OF_FILES = Pattern.compile(
             "(FAILED_READ_FILE|CANNOT_READ_FILE_FOOTER|UNABLE_TO_INFER_SCHEMA|MALFORMED|PATH_NOT_FOUND|AMBIGUOUS|DUPLICATED|COLUMN_ALREADY_EXISTS|UNSUPPORTED|PARQUET_TYPE).*"
                     // Spark 3.5's names for FAILED_READ_FILE.
@@ -22,10 +22,10 @@ public final class ReadFailure {
     private ReadFailure() {}
 
     /**
-     * The exception to throw instead.
+     * Returns the exception to throw in place of Spark's.
      *
-     * @param path what the user named
-     * @param failure what Spark threw; it doesn't declare its checked exceptions
+     * @param path the data path as the user gave it
+     * @param failure Spark's exception, which may be an undeclared checked one
      */
     public static RuntimeException of(String path, Exception failure) {
         Optional<RunException> ofCluster = ClusterFailures.explain(failure);
@@ -50,7 +50,7 @@ public final class ReadFailure {
         return failure instanceof SparkThrowable spark ? Objects.toString(spark.getErrorClass(), "") : "";
     }
 
-    /** What Spark says, without the frame of its messages. */
+    /** Returns the first line of Spark's message, without the error class and SQLSTATE. */
     public static String said(Throwable cause) {
         String message = String.valueOf(cause.getMessage())
                 .lines()

@@ -7,12 +7,12 @@ import java.io.Serializable;
 import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.schema.BadRow;
 
-/** What a row of Spark's says, whatever file it comes from. */
+/** Converts a Spark row from any data source to JSON. */
 public interface RowDecoder extends Serializable {
-    /** The columns by name, as a JSON object: text, numbers, truths, and what is nested. */
+    /** Returns the row as a JSON object that maps column names to strings, numbers, booleans or nested values. */
     JsonNode decode(Row row) throws BadRow;
 
-    /** Whether the row stands for nothing, such as an empty line. */
+    /** Returns whether the row holds no data, as with an empty line. */
     default boolean isBlank(Row row) {
         return false;
     }

@@ -19,16 +19,16 @@ import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.executor.task.DataFormat;
 
 /**
- * Says where a row stands, for messages: what a task reads of the middle of a file nobody has counted, so it is looked
- * for only then.
+ * Describes a row's location for error messages. A task that starts in the middle of a file has no line numbers, so
+ * they are found on demand by rereading the file.
  */
 public final class RowPlace {
     private static final String TEXT = "text";
 
-    /** Characters of a row. */
+    /** The maximum number of a row's characters to quote. */
     private static final int SHOWN = 120;
 
-    /** What {@link #kept} gives of a row: where it stands, or a line to look for in its file. */
+    /** Schema of the result of {@link #kept}: a location, or a line to search for in its file. */
     public static final StructType KEPT = new StructType()
             .add(TEXT, DataTypes.StringType)
             .add(Source.FILE, DataTypes.StringType)
@@ -42,14 +42,14 @@ public final class RowPlace {
         this.storage = storage;
     }
 
-    /** Takes notice of the next row of a partition, and says where it stands if it must. */
+    /** Advances to the next row of a partition. */
     public void next(Row row) {
         String path = row.getAs(Source.FILE);
         rowsBefore = path.equals(file) ? rowsBefore + 1 : 0;
         file = path;
     }
 
-    /** Such as {@code data/train.jsonl line 12}. */
+    /** Returns the current row's location, such as {@code data/train.jsonl line 12}. */
     public String of(Row row) {
         if (file.isEmpty()) {
             return "a row with " + beginning(row);
@@ -70,7 +70,7 @@ public final class RowPlace {
         return "%s row %d".formatted(Storage.shown(path), 1 + (number == null ? rowsBefore : number));
     }
 
-    /** Of a table nobody counts the rows. */
+    /** Returns the start of a table row's values, because such rows have no numbers. */
     private static String beginning(Row row) {
         String values = IntStream.range(0, row.size())
                 .filter(i -> row.get(i) instanceof String text && !text.isEmpty() && !text.equals(ColumnText.OVERSIZED))
@@ -79,13 +79,13 @@ public final class RowPlace {
         return values.length() > SHOWN ? values.substring(0, SHOWN) + "…" : values.isEmpty() ? "nothing" : values;
     }
 
-    /** The place of the row that was taken notice of last, to be told later and elsewhere by {@link #ofKept}. */
+    /** Captures the current row's location, for {@link #ofKept} to resolve later in any process. */
     public Row kept(Row row) {
         boolean isCounted = row.schema().getFieldIndex(Source.LINE).isEmpty() || row.getAs(Source.ROW) != null;
         return isCounted ? RowFactory.create(of(row), file, null) : RowFactory.create("", file, row.getAs(Source.LINE));
     }
 
-    /** Where a row stands that was {@link #kept}: only now is its line looked for. */
+    /** Resolves a location captured by {@link #kept}, searching the file for the line if necessary. */
     public String ofKept(Row kept) {
         String text = kept.getAs(TEXT);
         if (!text.isEmpty()) {
@@ -95,7 +95,7 @@ public final class RowPlace {
         return "%s line %d".formatted(Storage.shown(path), lineNumber(path, kept.getAs(Source.LINE)));
     }
 
-    /** Number of the first line with these bytes, from 1; what one of them is told of holds for all. */
+    /** Returns the one-based number of the first line with these bytes. Identical lines have the same error. */
     private long lineNumber(Path path, byte[] wanted) {
         try (InputStream in = new PackedFile(storage, path).open();
                 LineReader lines = new LineReader(in)) {

@@ -34,16 +34,15 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
 /**
- * Rows of files as Spark reads them, and what makes sense of them.
+ * A dataset's raw rows as Spark reads them, with their decoder.
  *
- * @param rows what was read, with {@link #FILE} and {@link #ROW}; lines in {@link #LINE}
- * @param decoder takes the columns out of a row
+ * @param rows the rows, with {@link #FILE} and {@link #ROW}; lines of text are in {@link #LINE}
  * @param declared all column names of Parquet files or a table, decoded or not; empty for other files
  */
 public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder, List<String> declared) {
     /** Which columns of Parquet files and tables are decoded. */
     public enum Selection {
-        /** Those that have a role. */
+        /** Only the columns that have a role, such as prompt or answer. */
         WITH_ROLE,
         /** All of them. */
         ALL,
@@ -57,15 +56,15 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     /** The file that a row comes from, as a URI; empty in a table. */
     static final String FILE = "waggle_file";
 
-    /** Number of a line in its file, from 1, or of a row in Parquet, from 0; null where nobody has counted. */
+    /** The one-based line number, or the zero-based row index in a Parquet file; null if unknown. */
     static final String ROW = "waggle_row";
 
-    /** What is wrong with a line; empty if nothing is. */
+    /** Why the line is invalid; empty if it is valid. */
     static final String WRONG = "waggle_wrong";
 
     private static final Column PATH = col("_metadata.file_path");
 
-    /** The rows, of which nothing is read yet but the names of their columns. */
+    /** Opens the rows lazily, reading only metadata such as column names. */
     public static Source open(SparkSession spark, RowTask settings, Origin origin, Selection selection) {
         return origin instanceof Origin.Rows table
                 ? columns(
@@ -108,7 +107,10 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 .toArray(Column[]::new));
     }
 
-    /** Spark looks for a checksum beside a local file, under a name that Hadoop then takes for a URI. */
+    /**
+     * Rejects a local path with a colon: Spark looks for a checksum file beside it, whose name Hadoop misreads as a
+     * URI.
+     */
     private static void requireNoColon(Path file) {
         if ("file".equals(file.toUri().getScheme()) && file.toUri().getPath().indexOf(':') >= 0) {
             throw RunException.input(
@@ -161,7 +163,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The columns that the recipe names, and where a row stands. */
+    /** Selects the columns to decode, plus each row's file and row number. */
     private static Source columns(
             org.apache.spark.sql.Dataset<Row> rows,
             StructType schema,
@@ -179,10 +181,10 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     }
 
     /**
-     * The columns of a table as text.
+     * A table's columns encoded as strings.
      *
-     * @param columns to select, in this order and before any others
-     * @param decoder reads a row of them
+     * @param columns the expressions to select, in this order and before any others
+     * @param decoder decodes the resulting rows
      */
     public record Encoded(List<Column> columns, RowDecoder decoder) {}
 
@@ -205,14 +207,14 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return new Encoded(columns, decoder);
     }
 
-    /** The files are found already: a bracket in a name is no pattern. */
+    /** Returns a reader with globbing off, because the paths are already expanded and may contain literal brackets. */
     private static DataFrameReader reader(SparkSession spark) {
-        // Times as pandas writes them; they may stand in columns that nobody asks for.
+        // Accept pandas' nanosecond timestamps, which may appear even in unused columns.
         spark.conf().set("spark.sql.legacy.parquet.nanosAsLong", "true");
         return spark.read().option("globPaths", "false");
     }
 
-    /** The columns of the file that hold what the recipe names. */
+    /** Returns the top-level fields that contain the columns named in the recipe. */
     private static Set<StructField> wanted(RowTask settings, StructType schema) {
         Set<StructField> wanted = new LinkedHashSet<>();
         for (String name : new TreeSet<>(settings.columns().values())) {
@@ -227,7 +229,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         return wanted;
     }
 
-    /** The column that holds what a name means; its parts are looked for as far as types tell them. */
+    /** Returns the top-level field for a column path, and validates nested names as far as they are struct fields. */
     private static StructField column(StructType type, String name) throws BadRow {
         List<String> names = List.of(type.fieldNames());
         ColumnPath.Step step = ColumnPath.step(names, name)

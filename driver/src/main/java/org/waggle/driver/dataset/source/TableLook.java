@@ -27,7 +27,7 @@ import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 
-/** What a table says of itself, for a recipe that names no more than the table. */
+/** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableLook {
     /** Stands for the values of a numeric or boolean column in a {@link Schema}. */
     static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
@@ -35,20 +35,19 @@ public final class TableLook {
     /** Stands for the values of a text column. */
     static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
 
-    /** More than there are indices of two digits, so these always show whether a column holds only such indices. */
+    /** Exceeds the number of two-digit indices, so this many values reveal whether a column holds only such indices. */
     private static final int MAX_DISTINCT_VALUES = 128;
 
-    /** Rows whose values show what a JSON column holds. */
+    /** The number of rows sampled to infer a JSON column's type. */
     private static final int SAMPLED_ROWS = 10_000;
 
     private TableLook() {}
 
     /**
-     * What is in which column, by the columns' names: role to column.
+     * Infers the column of each role in a query's result.
      *
-     * @param path how a message calls the table
-     * @param query gives its rows
-     * @throws RunException if there is no such table, or no column can be the question
+     * @param path the table's name in error messages
+     * @throws RunException if the table does not exist, or no column can be the prompt
      */
     public static SortedMap<String, String> columns(SparkSession spark, String path, String query) {
         return columns(rows(spark, path, query), path);
@@ -122,12 +121,12 @@ public final class TableLook {
         return new ImageColumns(new Schema().addTypes(sample(types))).image();
     }
 
-    /** The rows; none is read yet. */
+    /** Returns a query's DataFrame without reading any rows. */
     public static Dataset<Row> rows(SparkSession spark, String path, String query) {
         try {
             return spark.sql(query);
         } catch (Exception e) {
-            // What Spark refuses is declared as a checked exception in Scala alone.
+            // Spark's Scala code throws checked exceptions without declaring them.
             throw e instanceof SparkThrowable
                     ? new RunException(
                             FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, ReadFailure.said(e)), e)

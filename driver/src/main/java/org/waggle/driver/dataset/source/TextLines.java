@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
-/** The lines of a text that is read from its beginning to its end. */
+/** Reads the lines of a whole file sequentially. */
 final class TextLines implements DataRecord.Reader {
     private final DataText text;
     private final char[] buffer = new char[1 << 13];

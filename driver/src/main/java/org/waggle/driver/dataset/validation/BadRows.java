@@ -6,7 +6,7 @@ import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.source.RowPlace;
 
-/** The rows of a partition that make no problem; of the first with each reason is kept where it stands. */
+/** Tracks a partition's invalid rows, keeping the location of the first one for each reason. */
 final class BadRows {
     private static final int MOST_REASONS = 8;
 
@@ -17,7 +17,7 @@ final class BadRows {
         this.place = place;
     }
 
-    /** What is told of the row that the place has taken notice of last. */
+    /** Returns the record for an invalid row, which must be the current row of {@code place}. */
     Row dropped(Row row, String reason) {
         boolean isFirst = reasons.size() < MOST_REASONS && reasons.add(reason);
         return isFirst

@@ -14,30 +14,30 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.source.RowPlace;
 
-/** A row of a source after it was looked at, as it goes through Spark's shuffle. */
+/** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
 public final class Examined {
-    /** Name of its {@link Fate}, as far as it is known. */
+    /** The name of the row's {@link Fate}, which deduplication and decontamination may still change. */
     public static final String FATE = "fate";
 
-    /** Which file it goes into. */
+    /** The bucket, which selects the row's output file. */
     public static final String BUCKET = "bucket";
 
-    /** {@link Fingerprint} of the question; equal ones lie side by side. */
+    /** The question's {@link Fingerprint}; sorting by it makes equal questions adjacent. */
     public static final String QUESTION = "question";
 
-    /** Whether it must not be trained on. */
+    /** Whether the row is held out from training. */
     public static final String HELD_OUT = "held_out";
 
-    /** {@link Fingerprint} of all that it says. */
+    /** The {@link Fingerprint} of the problem's id, answer and extra values. */
     public static final String CONTENT = "content";
 
-    /** Names of the columns that the row has no value in, a line each. */
+    /** The names of the row's missing columns, one per line. */
     public static final String ABSENT = "absent";
 
-    /** Why it makes no problem. */
+    /** Why the row is invalid. */
     public static final String REASON = "reason";
 
-    /** The row itself, as {@link RowPlace#kept} gives it; null for most. */
+    /** An invalid row's location, as returned by {@link RowPlace#kept}; null for most rows. */
     public static final String EXAMPLE = "example";
 
     private static final String ID = "id";
@@ -63,12 +63,12 @@ public final class Examined {
 
     private Examined() {}
 
-    /** A problem; its fate is its split, as far as a row alone can tell. */
+    /** Returns the row for a problem, with its split as the provisional status. */
     public static Row problem(Problem problem, boolean heldOut, int buckets) {
         return problem(problem, question(problem), new TreeSet<>(), heldOut ? Fate.HELD_OUT : Fate.TRAIN, buckets);
     }
 
-    /** A problem of a row that has no value in some columns. */
+    /** Returns the row for a problem with the given sort key, missing columns and status. */
     public static Row problem(Problem problem, Fingerprint question, SortedSet<String> absent, Fate fate, int buckets) {
         String extra = ExtraText.of(problem.extra());
         Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
@@ -91,21 +91,21 @@ public final class Examined {
                 SCHEMA);
     }
 
-    /** A row that is only counted. */
+    /** Returns a placeholder for a dropped row, which is only counted. */
     public static Row counted(Fate fate) {
         return dropped(fate, "", null, 0);
     }
 
-    /** A row that is only counted, with why it makes no problem. */
+    /** Returns a placeholder for an invalid row, which carries only the reason. */
     static Row invalid(String reason) {
         return dropped(Fate.INVALID, reason, null, Integer.MAX_VALUE);
     }
 
     /**
-     * The first row of a partition that makes no problem for a reason.
+     * Returns a placeholder for a partition's first invalid row with this reason.
      *
-     * @param example the row, as {@link RowPlace#kept} gives it
-     * @param partition number of the partition: those of the first come first, then rows without an example
+     * @param example the row's location, as returned by {@link RowPlace#kept}
+     * @param partition the partition index; examples sort by it, ahead of rows without an example
      */
     static Row invalid(String reason, Row example, int partition) {
         return dropped(Fate.INVALID, reason, example, partition);
@@ -118,7 +118,7 @@ public final class Examined {
                 SCHEMA);
     }
 
-    /** The same words about another database are another question. */
+    /** Returns the question's fingerprint. The same text about a different database is a different question. */
     static Fingerprint question(Problem problem) {
         Fingerprint words = Fingerprint.question(
                 problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());

@@ -39,15 +39,13 @@ import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
- * Looks at each row by itself: makes its problem, counts its tokens, and says whether it is held out.
+ * Validates each row independently: builds its problem, checks its length and assigns its split.
  *
- * @param settings what is wanted
- * @param decoder takes the columns out of a row
- * @param model whose tokens are counted; its tokenizer has megabytes; null: no problem is too long
- * @param hadoop Hadoop's settings
- * @param needs what the recipe can't do without
- * @param heldOut whether these files are the held-out ones
- * @param buckets number of files to come
+ * @param model the model whose tokenizer measures lengths, broadcast because the tokenizer takes megabytes; null to
+ *     skip length checks
+ * @param needs the recipe's requirements on rows
+ * @param heldOut whether all these rows are held out
+ * @param buckets the number of buckets in the snapshot
  * @param observed collects the columns of the rows
  */
 public record Examiner(
@@ -144,7 +142,10 @@ public record Examiner(
         return Examined.counted(Fate.TOO_LONG);
     }
 
-    /** An environment builds its own conversation of a row. */
+    /**
+     * Returns the reader for TRL preprocessing, if enabled. Episodes skip it: their environment builds the
+     * conversation.
+     */
     private Optional<TrlReader> trl() {
         return settings.preprocessing() instanceof Preprocessing.Trl rules
                         && !needs.consumers().openEpisodes()

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
 import org.waggle.driver.dataset.schema.SizeLimit;
 
-/** What else a problem brings, as one JSON object. */
+/** Converts a problem's extra values to and from a JSON object. */
 public final class ExtraText {
     private static final ObjectMapper JSON = new ObjectMapper(SizeLimit.jsonFactory());
     private static final TypeReference<Map<String, String>> TEXTS = new TypeReference<>() {};

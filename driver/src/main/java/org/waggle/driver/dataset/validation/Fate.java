@@ -1,6 +1,6 @@
 package org.waggle.driver.dataset.validation;
 
-/** What became of a row. */
+/** A dataset row's status: the split it belongs to, or why it was dropped. */
 public enum Fate {
     /** It is a problem of the training split. */
     TRAIN("to train on"),
@@ -10,17 +10,17 @@ public enum Fate {
     NEGATIVE("labelled as bad and skipped by SFT"),
     /** It is a tied pair, or one with an empty completion. */
     NO_PREFERENCE("dropped as tied or empty pairs"),
-    /** It says the same as another row. */
+    /** It duplicates another row. */
     DUPLICATE("dropped as duplicates"),
-    /** It is among the training files, but its question is held out by other files. */
+    /** It is a training row whose question is also in the held-out set. */
     IN_HELD_OUT("dropped as held out elsewhere"),
-    /** It gives much of a held-out question away. */
+    /** It leaks too much of a held-out question. */
     CONTAMINATED("dropped as contaminated"),
     /** It has more tokens than are allowed. */
     TOO_LONG("dropped as too long"),
     /** None of its tokens counts in the loss, usually after truncation. */
     UNTRAINED("dropped with no token left to train on"),
-    /** It makes no problem. */
+    /** It is malformed or lacks a required value. */
     INVALID("dropped as invalid");
 
     private final String text;
@@ -29,12 +29,12 @@ public enum Fate {
         this.text = text;
     }
 
-    /** How a person is told. */
+    /** Returns the description shown to users. */
     public String text() {
         return text;
     }
 
-    /** Whether it is a problem of the snapshot. */
+    /** Returns whether rows with this status are stored in the snapshot. */
     public boolean isKept() {
         return this == TRAIN || this == HELD_OUT || this == NEGATIVE;
     }

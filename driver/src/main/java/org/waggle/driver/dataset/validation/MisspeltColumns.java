@@ -11,19 +11,14 @@ import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Refuses names of columns that no row has: such a name is rather misspelt than meant for some rows only.
- *
- * @param source the rows
- * @param settings what the recipe says
- */
+/** Rejects configured columns that no row has, since they are more likely misspelt than optional. */
 public record MisspeltColumns(Source source, RowTask settings) {
     private static final int FIRST_ROWS = 100;
 
     /**
-     * Looks for columns in the first rows.
+     * Throws if one of the columns is missing from all of the first rows.
      *
-     * @param empty names in the recipe of columns that no problem has a value of
+     * @param empty the recipe's names for the columns in which no problem has a value
      */
     public void refuse(Collection<String> empty) {
         List<JsonNode> rows = first();
@@ -43,7 +38,7 @@ public record MisspeltColumns(Source source, RowTask settings) {
                 .toList();
     }
 
-    /** What can't be read has been counted, and says nothing of its columns. */
+    /** Decodes a row, or returns empty if it is unreadable. Such rows have already been counted as invalid. */
     private Optional<JsonNode> decoded(Row row) {
         try {
             return Optional.of(source.decoder().decode(row));

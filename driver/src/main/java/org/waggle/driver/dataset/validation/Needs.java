@@ -22,15 +22,15 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /**
- * What a row must have beside its question, as somebody reads it. A problem that is held out is only sampled from and
- * judged, so it needs no reply.
+ * The values that a row must have besides its prompt. Held-out problems are used for sampling and scoring, so they need
+ * no completion.
  *
- * @param reply whether a phase learns from replies
- * @param pair whether a phase learns from pairs of replies
- * @param label whether a phase learns how right replies are
- * @param training names of columns that rewards of training can't do without, each with the name of such a reward
- * @param heldOut the same of evaluators
- * @param measured another task whose held-out questions the rows mustn't give away; null for none
+ * @param reply whether a phase trains on the dataset's completions
+ * @param pair whether a phase trains on preference pairs
+ * @param label whether a phase trains on the labels of completions
+ * @param training maps each column that training rewards require to the name of one such reward
+ * @param heldOut the same mapping for evaluation
+ * @param measured another task whose held-out questions the rows must not leak; null for none
  * @param consumers the phases and rewards that validate each row
  */
 public record Needs(
@@ -45,10 +45,10 @@ public record Needs(
     private static final Set<String> READ_HERE = Set.of(
             RowTask.PROMPT, RowTask.MESSAGES, RowTask.TOOLS, RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
-    /** Nothing but a question. */
+    /** Requires only a prompt. */
     public static final Needs NONE = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>());
 
-    /** What rows need of a task whose held-out questions are its own. */
+    /** Creates the requirements for a task that is evaluated on its own held-out set. */
     public Needs(
             boolean reply,
             boolean pair,
@@ -58,14 +58,14 @@ public record Needs(
         this(reply, pair, label, training, heldOut, null, Consumers.NONE);
     }
 
-    /** What the phases, rewards and evaluators of a recipe and its nodes need. */
+    /** Returns the requirements of the phases, rewards and evaluators of a recipe and its nodes. */
     public static Needs of(Recipe recipe) {
         return of(
                 recipe,
                 recipe.phases().stream().filter(phase -> !phase.hasOwnTask()).toList());
     }
 
-    /** What a phase needs of its own task. */
+    /** Returns the requirements of a phase that has its own task. */
     public static Needs of(Recipe recipe, PhaseRecipe phase) {
         return of(recipe.of(phase), List.of(phase)).beside(recipe.task());
     }
@@ -114,7 +114,7 @@ public record Needs(
                 heldOut);
     }
 
-    /** What a task needs of the rows that it makes its problems of, if these are needed of it. */
+    /** Translates these requirements on a derived task into requirements on its source rows. */
     public Needs of(DerivedTask task) {
         if (task.keepsColumns()) {
             return task.task() instanceof DerivedTask inner ? of(inner) : readBy(consumers.withoutRewards());
@@ -124,7 +124,7 @@ public record Needs(
         return of(Set.of(task.signal()), columns, new TreeMap<>()).beside(measured);
     }
 
-    /** What rewards need that judge completions of all problems. */
+    /** Returns the requirements of rewards that score both training and held-out problems. */
     public static Needs of(Task task, Map<String, Reward> rewards) {
         SortedMap<String, String> columns = columns(rewards, named(Stream.of(task)));
         return new Needs(false, false, false, columns, columns).readBy(Consumers.of(rewards));

@@ -14,17 +14,12 @@ import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 
-/**
- * Says of a problem what its row doesn't have, and refuses it where the recipe can't do without.
- *
- * @param settings which column is what
- * @param needs what the recipe needs
- */
+/** Finds a row's missing columns, and rejects the row if the recipe requires one of them. */
 record RowNeeds(RowTask settings, Needs needs) implements Serializable {
     /**
-     * Refuses a row that lacks what its problem is needed for.
+     * Rejects a row that lacks a value required for its split.
      *
-     * @return names of the columns that it has no value in, and can do without
+     * @return the names of the optional columns that it lacks
      */
     SortedSet<String> check(JsonNode row, Problem problem, boolean heldOut) throws BadRow {
         SortedSet<String> absent = absent(row, problem);
@@ -94,7 +89,10 @@ record RowNeeds(RowTask settings, Needs needs) implements Serializable {
                 String.join(", ", names), reward, ColumnHints.asAnswer(settings, candidate));
     }
 
-    /** An answer is what a problem without a column of replies demonstrates. */
+    /**
+     * Checks that a row without a completion can use its answer as the SFT target, which requires that no completion
+     * column is set.
+     */
     private void checkAnswer(JsonNode row, Problem problem) throws BadRow {
         if (settings.columns().containsKey(RowTask.COMPLETION)) {
             throw new BadRow("%s", lack(row, RowTask.COMPLETION));
