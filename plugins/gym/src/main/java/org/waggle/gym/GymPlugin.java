@@ -18,7 +18,7 @@ import org.waggle.gym.task.GymMix;
 import org.waggle.gym.task.GymTask;
 import org.waggle.gym.task.PropositionalLogic;
 
-/** The task and the reward {@code reasoning-gym}, with the mixes and generators that the task names. */
+/** Registers the {@code reasoning-gym} task and reward, and the task's mixes and generators. */
 public final class GymPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

@@ -1,4 +1,4 @@
-/** Nine tasks of reasoning-gym ("Reasoning Gym", arXiv:2505.24760) with the reward that judges them. */
+/** Nine tasks of reasoning-gym ("Reasoning Gym", arXiv:2505.24760) and the reward that scores them. */
 @NullMarked
 package org.waggle.gym;
 

@@ -42,15 +42,15 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
     private final Param<String> environment;
     private transient @Nullable Loaded loaded;
 
-    /** The backup of a source; it is void once the param names another source. */
+    /** A backup of the weights, valid only while the param still names the same source. */
     private record Loaded(String source, ModelBackup backup) {}
 
-    /** A model that has no source yet. */
+    /** Creates a model with a random uid and no source. */
     public PolicyModel() {
         this(Identifiable$.MODULE$.randomUID("policyModel"));
     }
 
-    /** A model by its name in a pipeline. */
+    /** Creates a model with the given Spark ML uid. */
     public PolicyModel(String uid) {
         super(uid);
         source = text("source", "a run, whose newest checkpoint is taken, or a folder in Hugging Face layout");
@@ -64,7 +64,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         setDefault(environment, "");
     }
 
-    /** Reads what {@link #write} has written. */
+    /** Returns a reader for models saved by {@link #write}. */
     public static MLReader<PolicyModel> read() {
         return new ParamsReader<>() {
             @Override
@@ -76,7 +76,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         };
     }
 
-    /** Reads what {@code save} has written. */
+    /** Loads a model saved by {@code save}. */
     public static PolicyModel load(String path) {
         return read().load(path);
     }
@@ -177,14 +177,15 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         return replyCol;
     }
 
-    /** Name of the new column; if empty, {@code answer}, or {@code prediction} where that is taken. */
+    /** Name of the output column. If empty, it is {@code answer}, or {@code prediction} if that column exists. */
     public Param<String> outputCol() {
         return outputCol;
     }
 
     /**
-     * YAML with one environment or with the keys {@code environment} and {@code episodes}, a file of it, or a run
-     * folder; empty for single turns. {@link #load} clears it, because a model must not bring code with it.
+     * The environment for multi-turn episodes; empty for single turns. Accepts a run folder, or YAML (inline or a file)
+     * with one environment or the keys {@code environment} and {@code episodes}. {@link #load} clears it, because a
+     * loaded model must not bring executable code with it.
      */
     public Param<String> environment() {
         return environment;

@@ -27,7 +27,7 @@ import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.table.TrainedColumns;
 
 /**
- * Trains a language model on the rows of a table: by a method, or by a recipe.
+ * Trains a language model on a DataFrame, using a named method or a recipe.
  *
  * <pre>{@code
  * PolicyModel model = new PolicyTrainer()
@@ -49,12 +49,12 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     private final Param<String> inputCol;
     private final Param<String> outputCol;
 
-    /** A trainer that has nothing set. */
+    /** Creates a trainer with a random uid and default params. */
     public PolicyTrainer() {
         this(Identifiable$.MODULE$.randomUID("policyTrainer"));
     }
 
-    /** A trainer by its name in a pipeline. */
+    /** Creates a trainer with the given Spark ML uid. */
     public PolicyTrainer(String uid) {
         Versions.requireSupported();
         this.uid = uid;
@@ -80,7 +80,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         return StringParams.of(this, name, doc);
     }
 
-    /** Reads what {@link #write} has written. */
+    /** Returns a reader for trainers saved by {@link #write}. */
     public static MLReader<PolicyTrainer> read() {
         return new ParamsReader<>();
     }
@@ -90,7 +90,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         return new ParamsWriter(DefaultParamsWritable.super.write());
     }
 
-    /** Reads what {@code save} has written. */
+    /** Loads a trainer saved by {@code save}. */
     public static PolicyTrainer load(String path) {
         return read().load(path);
     }
@@ -105,27 +105,27 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         return recipe;
     }
 
-    /** Folder of a model in Hugging Face layout. */
+    /** The initial model, such as a run or a folder in Hugging Face layout. */
     public Param<String> model() {
         return model;
     }
 
-    /** A reward by its name. */
+    /** Name of the reward, such as {@code math}. */
     public Param<String> reward() {
         return reward;
     }
 
-    /** A method by its name. */
+    /** Name of the training method, such as {@code grpo}. */
     public Param<String> method() {
         return method;
     }
 
-    /** Values of the recipe. */
+    /** Recipe overrides, such as {@code phases.grpo.steps=20}. */
     public StringArrayParam settings() {
         return settings;
     }
 
-    /** Folder of the run. */
+    /** The run's output folder. */
     public Param<String> run() {
         return run;
     }
@@ -189,9 +189,9 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
     }
 
     /**
-     * Trains to the end, and logs a line a step.
+     * Runs training to completion, logging one line per step.
      *
-     * @param table its columns are found as those of a file are
+     * @param table training data; column roles are inferred as for a dataset file
      * @throws org.waggle.common.failure.RunException if the recipe can't be run on it
      */
     @Override
@@ -228,7 +228,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         }
     }
 
-    /** What is shown of a run goes to the log of Spark ML, line by line. */
+    /** Forwards a run's console output to the Spark ML logger, line by line. */
     private final class Log extends OutputStream {
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 

@@ -1,4 +1,4 @@
-/** Stages of Spark ML's pipelines that train language models, answer with them and score by them. */
+/** Spark ML pipeline stages for language model training, generation and scoring. */
 @NullMarked
 package org.waggle.ml;
 

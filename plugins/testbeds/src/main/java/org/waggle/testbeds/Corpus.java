@@ -11,9 +11,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Task;
 
 /**
- * Another task's questions with their answers, as texts to learn by heart from the first character on: what a model is
- * trained on before anybody asks it. Held-out problems may be among them, as test sets are among the texts of the web;
- * the evaluator {@code contamination-audit} tells such a model from another.
+ * Turns another task's prompts and answers into pretraining text, with a loss on everything after the first character.
+ * Held-out problems can be mixed in, as test sets leak into web text. The evaluator {@code contamination-audit} detects
+ * models trained this way.
  */
 @Doc("Turns another task's prompts and answers into language modeling text, optionally contaminated with"
         + " held-out examples.")
@@ -27,7 +27,7 @@ public record Corpus(
     private static final String ID = "id of the question";
     private static final String QUESTION = "the question";
 
-    /** Checks the share. */
+    /** Validates the leaked fraction. */
     public Corpus {
         Check.that(leaked >= 0 && leaked <= 1, "leaked", leaked, "must be in [0, 1]");
         Check.that(

@@ -10,26 +10,26 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 
 /**
- * A task whose questions are drawn one by one, so that they never end and may repeat. A hash of what is asked says to
- * which split it belongs, the same for every seed: what is held out is a combination that training never shows.
+ * An unlimited task whose questions are sampled independently and may repeat. A seed-independent hash of each question
+ * decides its split, so held-out questions never appear in training.
  */
 public interface DrawnTask extends Task {
-    /** Name of the task's draws. */
+    /** Returns the name of the task's random stream in seed paths. */
     String draws();
 
     /** Number of held-out problems. */
     long heldOut();
 
-    /** Share of all that can be asked that is never trained on, in (0, 0.5]. */
+    /** Returns the fraction of all possible questions that is held out, in (0, 0.5]. */
     double heldOutShare();
 
     /** Probability that a demonstration answers another question, in [0, 1]. */
     double demonstrationNoise();
 
-    /** A problem of a split, by chance. */
+    /** Samples a problem from a split. */
     Problem drawn(Seed seed, Split split);
 
-    /** Checks the keys that all such tasks have. */
+    /** Validates the settings common to these tasks. */
     static void check(long heldOut, double heldOutShare, double demonstrationNoise) {
         Check.that(heldOut >= 0, "held-out", heldOut, "must be >= 0");
         Check.that(heldOutShare > 0 && heldOutShare <= 0.5, "held-out-share", heldOutShare, "must be in (0, 0.5]");
@@ -41,9 +41,10 @@ public interface DrawnTask extends Task {
     }
 
     /**
-     * Draws until something belongs to a split.
+     * Samples questions until one belongs to the split.
      *
-     * @param draw what a seed gives, empty if that can't be used; its text decides the split
+     * @param draw samples a question from a seed, or returns empty if it is invalid; the question's {@code toString}
+     *     decides its split
      */
     default <Q> Q question(Seed seed, Split split, Function<Seed, Optional<Q>> draw) {
         int tries = 2000;
@@ -82,7 +83,7 @@ public interface DrawnTask extends Task {
         return drawn(own.at(index), split);
     }
 
-    /** The reply that is demonstrated for a problem; its answer, where there is only one right reply. */
+    /** Returns a problem's SFT completion before label noise; by default its ground truth. */
     default String reply(Problem problem, Seed seed) {
         return problem.answer();
     }

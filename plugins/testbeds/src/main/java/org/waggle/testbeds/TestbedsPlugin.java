@@ -16,7 +16,7 @@ import org.waggle.testbeds.sums.RunningSums;
 import org.waggle.testbeds.tool.ToolCalls;
 import org.waggle.testbeds.tool.ToolRequests;
 
-/** Tasks with the rewards that judge them, and the methods that stand on them. */
+/** Registers the synthetic tasks, their rewards, and the methods that use them. */
 public final class TestbedsPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

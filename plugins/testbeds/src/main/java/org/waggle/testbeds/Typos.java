@@ -42,7 +42,7 @@ public record Typos(
         double heldOutShare)
         implements DrawnTask {
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public Typos {
         Check.that(
                 letters.matches("\\p{Alnum}{2,}") && letters.chars().distinct().count() == letters.length(),

@@ -1,7 +1,4 @@
-/**
- * Small tasks with a known truth, made from seeds, on which rewards and methods are tried before a GPU is spent on
- * them.
- */
+/** Small seeded tasks with known ground truth, for testing rewards and methods before spending GPU time. */
 @NullMarked
 package org.waggle.testbeds;
 

@@ -1,4 +1,4 @@
-/** Trackers that come with Waggle: TensorBoard's files and MLflow's server. */
+/** Built-in experiment trackers: TensorBoard, MLflow, and Weights and Biases. */
 @NullMarked
 package org.waggle.trackers;
 

@@ -6,8 +6,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code calendar_arithmetic}: a weekday scores 1, another one 0.1 (0.05 in other case); a number scores exp(-5 |a - b|
- * / b), a leap year's yes or no is right or wrong.
+ * Scores {@code calendar_arithmetic}. The correct weekday gets 1, another weekday 0.1, and any miscapitalized weekday
+ * 0.05. A number a gets exp(-5 |a - b| / b) for ground truth b. Leap year answers get 1 or 0.
  */
 record CalendarRule() implements GymScorer {
     private static final List<String> WEEKDAYS =

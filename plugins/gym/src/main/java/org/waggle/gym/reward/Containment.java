@@ -2,7 +2,9 @@ package org.waggle.gym.reward;
 
 import org.jspecify.annotations.Nullable;
 
-/** 1 for the answer itself; the share that the answer has of the text where it contains it; else 0. */
+/**
+ * Scores the fraction of the answer's length that the ground truth makes up: 1 for an exact match, 0 if it is absent.
+ */
 record Containment() implements GymScorer {
     @Override
     public double score(@Nullable String answer, GymEntry entry) {

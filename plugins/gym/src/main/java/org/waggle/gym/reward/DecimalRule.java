@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code decimal_arithmetic}: 1 if |a - b| ≤ 10^-d for the largest number d of decimal places of the problem's terms,
- * else 0. The difference is rounded to the significant digits that the question asks for.
+ * Scores {@code decimal_arithmetic}: 1 if the answer is within 10^-d of the ground truth, else 0, where d is the terms'
+ * maximum number of decimal places. The difference is rounded to the significant digits that the prompt specifies.
  */
 record DecimalRule() implements GymScorer {
     private static final Pattern DIGITS = Pattern.compile("to a maximum of ([0-9]{1,3}) significant digits");
 
-    /** Of Python, where nobody says otherwise. */
+    /** Python's default {@code Decimal} precision. */
     private static final int DEFAULT_DIGITS = 28;
 
     @Override

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code fraction_simplification}: 1 for the fraction in lowest terms, 0.1 for one with the numerator or denominator of
- * the question, 0.05 for any other fraction, 0.01 for what is none.
+ * Scores {@code fraction_simplification}: 1 for the fraction in lowest terms, 0.1 for one that keeps the original
+ * numerator or denominator, 0.05 for any other fraction, and 0.01 for anything else.
  */
 record FractionRule() implements GymScorer {
     private static final Pattern LATEX = Pattern.compile(

@@ -8,11 +8,9 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 
 /**
- * A problem as reasoning-gym made it.
+ * A reasoning-gym problem with its parsed metadata.
  *
- * @param problem question and answer
- * @param task name of the data set that it comes from
- * @param metadata what its generator noted
+ * @param task name of the source dataset
  */
 record GymEntry(Problem problem, String task, JsonNode metadata) {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -46,7 +44,7 @@ record GymEntry(Problem problem, String task, JsonNode metadata) {
         return problem.answer();
     }
 
-    /** What the generator noted at a path. */
+    /** Returns the metadata value at a path, or throws if it is missing. */
     JsonNode noted(String... path) {
         JsonNode node = metadata;
         for (String step : path) {

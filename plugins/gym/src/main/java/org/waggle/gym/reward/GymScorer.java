@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface GymScorer {
     /**
-     * The score of an answer, in [0, 1].
+     * Returns the score of an answer, in [0, 1].
      *
-     * @param answer what the policy answered; null if no answer was found
+     * @param answer the answer extracted from the completion; null if none was found
      */
     double score(@Nullable String answer, GymEntry entry);
 }

@@ -9,11 +9,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code propositional_logic}: 1 for a conclusion that follows from the premises, 0.25 if it is a tautology or a single
- * variable, 0.05 for one that doesn't follow, 0 for what can't be read or names a variable that the premises don't.
+ * Scores {@code propositional_logic}: 1 for a conclusion that follows from the premises, but 0.25 if it is a tautology
+ * or a single variable; 0.05 for one that doesn't follow; 0 if it cannot be parsed or uses a variable outside the
+ * problem.
  */
 record LogicRule() implements GymScorer {
-    /** A conclusion with more variables is no answer to a problem of a few. */
+    /** Limits the truth table. Problems have few variables, so an answer that exceeds this scores 0. */
     private static final int MOST_VARIABLES = 16;
 
     @Override

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** {@code binary_matrix}: 1 for the answer itself, 0.1 for the same matrix as a list of lists, else 0. */
+/** Scores {@code binary_matrix}: 1 for an exact match, 0.1 for the same matrix as a list of lists, else 0. */
 record MatrixRule() implements GymScorer {
     private static final ObjectMapper LISTS = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
@@ -27,7 +27,7 @@ record MatrixRule() implements GymScorer {
         return rows(answer).equals(entry.answer()) ? 0.1 : 0;
     }
 
-    /** One row a line, numbers apart by a space; empty for what is no list or tuple of rows. */
+    /** Reformats a list or tuple of rows as lines of space-separated numbers; empty if it cannot be parsed. */
     private static String rows(String answer) {
         try {
             StringJoiner rows = new StringJoiner("\n");

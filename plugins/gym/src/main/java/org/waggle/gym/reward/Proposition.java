@@ -6,20 +6,20 @@ import java.util.Set;
 
 /** A sentence of propositional logic in reasoning-gym's notation: any text without operators is a variable. */
 sealed interface Proposition {
-    /** Operators from the loosest to the tightest; the rightmost one of a level splits first. */
+    /** Binary operators from lowest to highest precedence; all are left-associative. */
     List<Character> BINARY = List.of('↔', '→', '∨', '∧');
 
     char NOT = '¬';
 
-    /** Deeper ones are no answer. */
+    /** Maximum nesting depth that the parser accepts. */
     int DEEPEST = 500;
 
-    /** Which variables are true. */
+    /** An assignment of truth values to variables. */
     interface Assignment {
         boolean of(String variable);
     }
 
-    /** Truth under an assignment. */
+    /** Evaluates the sentence under an assignment. */
     boolean holds(Assignment truth);
 
     /** Adds the names of its variables. */
@@ -51,7 +51,7 @@ sealed interface Proposition {
         }
     }
 
-    /** Two sentences joined. */
+    /** Two sentences joined by a binary operator. */
     record Binary(char operator, Proposition left, Proposition right) implements Proposition {
         @Override
         public boolean holds(Assignment truth) {
@@ -72,7 +72,7 @@ sealed interface Proposition {
         }
     }
 
-    /** The sentence that a text spells; empty if an operator lacks a side. */
+    /** Parses a sentence; empty if an operand is missing or it nests too deeply. */
     static Optional<Proposition> parse(String text) {
         return parse(text, 0);
     }
@@ -109,7 +109,7 @@ sealed interface Proposition {
         return level == 0;
     }
 
-    /** The last place of an operator outside of all parentheses, counted from the right; -1 if there is none. */
+    /** Returns the last index of an operator outside parentheses, scanning from the right; -1 if there is none. */
     private static int lastOutside(String sentence, char operator) {
         int level = 0;
         for (int i = sentence.length() - 1; i >= 0; i--) {

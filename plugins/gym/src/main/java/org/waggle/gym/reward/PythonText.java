@@ -5,12 +5,12 @@ import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Text as Python's {@code str}, {@code int} and {@code Decimal} see it. */
+/** String operations and number parsing that match Python's {@code str}, {@code int} and {@code Decimal}. */
 final class PythonText {
-    /** Python refuses longer ones. */
+    /** Python's digit limit for parsing integers. */
     private static final int MOST_DIGITS = 4300;
 
-    /** Keeps a short text from becoming a number that fills the memory. */
+    /** Prevents a short string with a huge exponent from exhausting memory. */
     private static final int LARGEST_EXPONENT = 10_000;
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?\\p{Nd}++(_\\p{Nd}++)*+");

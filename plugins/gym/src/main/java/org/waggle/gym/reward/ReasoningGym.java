@@ -12,8 +12,8 @@ import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.reward.AnswerTag;
 
 /**
- * The scores of reasoning-gym ("Reasoning Gym", arXiv:2505.24760) for nine of its tasks, partial credit included. A
- * problem says which by {@code source_dataset} in its column {@code metadata} (JSON), or by its column {@code task}.
+ * Reproduces the scoring of nine reasoning-gym tasks ("Reasoning Gym", arXiv:2505.24760), including partial credit. A
+ * problem's task is {@code source_dataset} in its JSON column {@code metadata}, or else its column {@code task}.
  */
 @Doc("Returns the score of the reasoning-gym verifier named in the problem's metadata, in [0, 1].")
 public record ReasoningGym(
@@ -44,10 +44,10 @@ public record ReasoningGym(
     }
 
     /**
-     * The score of an answer by itself, in [0, 1].
+     * Returns the score of an extracted answer, in [0, 1].
      *
-     * @param answer what the policy answered; null if no answer was found
-     * @throws RunException if the problem names no task that is known, or lacks what its scorer reads
+     * @param answer the answer; null if none was found
+     * @throws RunException if the problem's task is unknown, or required metadata is missing
      */
     public static double score(Problem problem, @Nullable String answer) {
         GymEntry entry = GymEntry.of(problem);

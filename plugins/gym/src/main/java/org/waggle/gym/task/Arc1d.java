@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code arc_1d}: which rule maps these rows to those? Paper: 1D-ARC (arXiv:2305.18354). */
+/**
+ * Generates {@code arc_1d} problems: infer the rule that maps input rows to output rows. Paper: 1D-ARC
+ * (arXiv:2305.18354).
+ */
 @Doc("arc_1d: infer a transformation of a row of cells from examples. Short form: lines like 0300>0030, then"
         + " 3000>.")
 public record Arc1d(
@@ -31,7 +34,7 @@ public record Arc1d(
                     + " you derived the rule and your overall reasoning process in detail before you submit your answer."
                     + " Your final answer should be just the test output grid itself.\n\nInput:\n";
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public Arc1d {
         Check.that(minSize >= 8, "min-size", minSize, "must be >= 8");
         Check.that(maxSize >= minSize && maxSize <= LONGEST, "max-size", maxSize, "must be >= min-size, <= 100");
@@ -70,7 +73,7 @@ public record Arc1d(
         return rule;
     }
 
-    /** The outputs that were noted are compared with what the rule makes of the inputs. */
+    /** Regenerates a question from its metadata. Outputs are recomputed, so the stored ones can be verified. */
     static List<GymQuestion> remade(JsonNode metadata, String question) {
         List<int[]> inputs = new ArrayList<>();
         JsonNode shown = metadata.path("train_examples");
@@ -80,7 +83,7 @@ public record Arc1d(
         return List.of(question(GymJson.text(metadata, "task_name"), inputs));
     }
 
-    /** The last input is the one that is asked. */
+    /** Builds a question. The last input is the test input; the others are examples. */
     private static GymQuestion question(String name, List<int[]> inputs) {
         List<int[]> outputs = inputs.stream().map(rule(name).output()::of).toList();
         int last = inputs.size() - 1;

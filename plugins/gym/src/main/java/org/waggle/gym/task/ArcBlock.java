@@ -3,13 +3,13 @@ package org.waggle.gym.task;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cells in a row that aren't 0, from a place to before another. */
+/** A run of nonzero cells, from {@code from} inclusive to {@code to} exclusive. */
 record ArcBlock(int from, int to) {
     int length() {
         return to - from;
     }
 
-    /** All of a row, from the left. */
+    /** Returns a row's blocks from left to right. */
     static List<ArcBlock> of(int[] row) {
         List<ArcBlock> blocks = new ArrayList<>();
         int from = -1;
@@ -32,7 +32,6 @@ record ArcBlock(int from, int to) {
         return blocks.get(0);
     }
 
-    /** Paints it. */
     void paint(int[] row, int color) {
         for (int place = from; place < to; place++) {
             row[place] = color;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Draws the rows that the rules of {@code arc_1d} are shown by. */
+/** Samples input rows for the {@code arc_1d} rules. */
 final class ArcInputs {
     private static final int COLORS = 9;
 
@@ -48,7 +48,7 @@ final class ArcInputs {
         };
     }
 
-    /** Every other cell has one of so many colours. */
+    /** Samples rows in which each cell, with probability 1/2, has a colour from 1 to {@code colors}. */
     static ArcRule.Inputs scattered(int colors) {
         return (chance, size) -> Optional.of(ArcRule.row(size, place -> chance.with(0.5) ? chance.from(1, colors) : 0));
     }
@@ -78,7 +78,7 @@ final class ArcInputs {
         };
     }
 
-    /** Of those, the ones that have room on the dot's other side. */
+    /** Samples a block and a dot, with room to reflect the block around the dot. */
     static Optional<int[]> reflectable(Chance chance, int size) {
         return blockAndDot(2).drawn(chance, size).filter(row -> {
             int dot = IntStream.range(0, size)
@@ -143,7 +143,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    /** A block at the left end, and dots of its colour or of any. */
+    /** Samples a block at the left end, followed by dots in its colour if {@code isSolid}, else in random colours. */
     static ArcRule.Inputs blockAndCopies(boolean isSolid) {
         return (chance, size) -> {
             int length = chance.with(0.5) ? 3 : 5;
@@ -162,7 +162,7 @@ final class ArcInputs {
         };
     }
 
-    /** Blocks of one colour, of so many cells each, with a gap between them. */
+    /** Samples blocks of {@code least} to {@code most} cells, separated by gaps. */
     private static List<ArcBlock> blocks(Chance chance, int size, int least, int most) {
         List<ArcBlock> blocks = new ArrayList<>();
         int place = 0;
@@ -202,7 +202,7 @@ final class ArcInputs {
         return blocks.size() < 2 ? Optional.empty() : Optional.of(painted(size, blocks, 2));
     }
 
-    /** Blocks of 1, 2, … cells, as many as have room. */
+    /** Samples a shuffled sequence of blocks of 1, 2, … cells, as many as fit. */
     static Optional<int[]> unsortedSequence(Chance chance, int size) {
         int most = 1;
         while ((most + 1) * (most + 4) / 2 <= size) {

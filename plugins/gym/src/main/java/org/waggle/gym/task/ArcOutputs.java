@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What the rules of {@code arc_1d} make of rows. */
+/** The row transformations of the {@code arc_1d} rules. */
 final class ArcOutputs {
     private ArcOutputs() {}
 
@@ -41,14 +41,14 @@ final class ArcOutputs {
         return ArcRule.row(row.length, place -> place < count ? 1 : 0);
     }
 
-    /** Colour 1 to the right, 2 to the left. */
+    /** Moves cells of colour 1 to the right end, and of colour 2 to the left end. */
     static int[] parted(int[] row) {
         int twos = count(row, 2).length;
         int ones = count(row, 1).length;
         return ArcRule.row(row.length, place -> place < twos ? 2 : place >= row.length - ones ? 1 : 0);
     }
 
-    /** Colour 2 is the heavier one. */
+    /** Moves all coloured cells to the left end, colour 2 before colour 1. */
     static int[] weighed(int[] row) {
         int twos = count(row, 2).length;
         int ones = count(row, 1).length;
@@ -84,7 +84,7 @@ final class ArcOutputs {
         return ArcBlock.only(without);
     }
 
-    /** A block goes towards a dot, so many cells at most. */
+    /** Moves the block towards the dot by up to {@code most} cells. */
     static ArcRule.Output approached(int dotColor, int most) {
         return row -> {
             int dot = place(row, dotColor);
@@ -98,7 +98,7 @@ final class ArcOutputs {
         };
     }
 
-    /** A block grows until it has covered the dot. */
+    /** Extends the block until it covers the dot. */
     static int[] grown(int[] row) {
         int dot = place(row, 2);
         ArcBlock block = besides(row, dot);
@@ -144,7 +144,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** Everything becomes the colour that most cells have. */
+    /** Paints all nonzero cells in the most frequent colour. */
     static int[] ofOneColor(int[] row) {
         int most = IntStream.rangeClosed(1, 9)
                 .boxed()
@@ -185,7 +185,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** The longer one 1, the shorter one 2. */
+    /** Paints the longer block in colour 1 and the shorter in colour 2. */
     static int[] coloredBySize(int[] row) {
         int[] output = row.clone();
         List<ArcBlock> sorted = ArcBlock.of(row).stream()
@@ -224,7 +224,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** From the wall, colour 5, to each pixel: the cells before it take its colour. */
+    /** Extends each pixel towards the wall (colour 5) until it meets another pixel or the wall. */
     static int[] filledToTheWall(int[] row) {
         int[] output = row.clone();
         boolean isLeft = row[0] == 5;
@@ -238,7 +238,7 @@ final class ArcOutputs {
         return output;
     }
 
-    /** The odd pixel at an end of the block fills the row from there. */
+    /** Extends the differently coloured pixel at one end of the block to that end of the row. */
     static int[] filledFromPixel(int[] row) {
         ArcBlock block = ArcBlock.only(row);
         int[] output = row.clone();

@@ -6,21 +6,21 @@ import java.util.function.IntFunction;
 /**
  * A rule that maps a row of cells to another; a cell is 0 or a colour from 1 to 9.
  *
- * @param inputs draws rows that the rule has a meaning for
- * @param output maps them
+ * @param inputs samples valid input rows
+ * @param output transforms an input row
  */
 record ArcRule(Inputs inputs, Output output) {
-    /** Draws a row of so many cells, empty if what was drawn has no meaning. */
+    /** Samples a row of the given size; empty if the sample is invalid for the rule. */
     interface Inputs {
         Optional<int[]> drawn(Chance chance, int size);
     }
 
-    /** Maps a row to a row of the same size, and leaves it as it is. */
+    /** Maps a row to a row of the same size, without modifying the input. */
     interface Output {
         int[] of(int[] row);
     }
 
-    /** The same seen from the other side. */
+    /** Returns this rule with left and right swapped. */
     ArcRule mirrored() {
         return new ArcRule(
                 (chance, size) -> inputs.drawn(chance, size).map(ArcRule::reversed),
@@ -31,7 +31,7 @@ record ArcRule(Inputs inputs, Output output) {
         return row(row.length, place -> row[row.length - 1 - place]);
     }
 
-    /** A row of cells that are functions of their place. */
+    /** Builds a row by computing each cell from its index. */
     static int[] row(int size, IntFunction<Integer> cell) {
         int[] row = new int[size];
         for (int place = 0; place < size; place++) {

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** All rules of {@code arc_1d} by reasoning-gym's names, after the 1D-ARC data set (arXiv:2305.18354). */
 final class ArcRules {
-    /** In the order of their names. */
+    /** All rules, sorted by name. */
     static final Map<String, ArcRule> ALL = all();
 
     private ArcRules() {}

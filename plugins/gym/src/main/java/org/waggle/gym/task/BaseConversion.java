@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code base_conversion}: the number 453 of base 15 in binary. */
+/** Generates {@code base_conversion} problems, such as converting 453 from base 15 to binary. */
 @Doc("base_conversion: convert a number between bases. Short form: 453_15>2=.")
 public record BaseConversion(
         @Doc("Minimum base, >= 2.") int minBase,
@@ -24,7 +24,7 @@ public record BaseConversion(
             Now, convert the %s number %s to %s
             """;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public BaseConversion {
         Check.that(minBase >= 2, "min-base", minBase, "must be >= 2");
         Check.that(maxBase > minBase && maxBase <= 36, "max-base", maxBase, "must be > min-base and <= 36");

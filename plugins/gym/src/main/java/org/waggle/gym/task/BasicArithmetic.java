@@ -9,7 +9,10 @@ import java.util.function.BinaryOperator;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code basic_arithmetic}: {@code ( -9 - 6 ) * 2 / 2}. All divisions come out even, unlike reasoning-gym's. */
+/**
+ * Generates {@code basic_arithmetic} problems, such as {@code ( -9 - 6 ) * 2 / 2}. Unlike in reasoning-gym, all
+ * divisions are exact.
+ */
 @Doc("basic_arithmetic: evaluate an integer expression with exact divisions. Short form: 5-3-6=.")
 public record BasicArithmetic(
         @Doc("Minimum number of terms, >= 1.") int minTerms,
@@ -30,7 +33,7 @@ public record BasicArithmetic(
     private static final List<String> NATURAL = List.of("What is %s?", "Solve %s.", "Compute %s.", "Evaluate: %s.");
     private static final List<String> SIMPLE = List.of("Calculate %s.");
 
-    /** An operation. */
+    /** An arithmetic operator. */
     public enum Sign {
         /** Addition. */
         PLUS('+'),
@@ -52,7 +55,7 @@ public record BasicArithmetic(
         }
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public BasicArithmetic {
         Check.that(minTerms >= 1, "min-terms", minTerms, "must be >= 1");
         Check.that(maxTerms >= minTerms && maxTerms <= 20, "max-terms", maxTerms, "must be >= min-terms, <= 20");

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code bf}: what a program prints, which is a word. */
+/** Generates {@code bf} problems: predict the word that a BF program prints. */
 @Doc("bf: predict the lowercase word that a BF program prints. Short form: the program, then =.")
 public record Bf(
         @Doc("Word source: common five-letter English words or random letters.")
@@ -21,7 +21,6 @@ public record Bf(
         @Doc("Maximum word length, <= 20.") int maxLetters,
         @Doc("Allowed letters, from a to z.") String letters)
         implements GymGenerator {
-    /** All letters. */
     static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz";
 
     private static final int LONGEST = 5000;
@@ -30,15 +29,15 @@ public record Bf(
             "This is a BF (Brainf*ck) computer program. What is the output?\n\n%s\n\nRespond only with the exact output of the program.",
             "Consider the following BF (Brainf*ck) code. What would it output?\n\n%s\n\nProvide only the exact output of the code.");
 
-    /** Where words come from. */
+    /** The source of the printed words. */
     public enum Words {
         /** A list of common words of five letters. */
         ENGLISH,
-        /** Each letter is drawn by itself. */
+        /** Independently sampled letters. */
         RANDOM
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public Bf {
         Check.that(minLetters >= 1, "min-letters", minLetters, "must be >= 1");
         Check.that(

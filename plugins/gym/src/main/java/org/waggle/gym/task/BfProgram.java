@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A program of BF, with 30,000 cells of a byte that wrap around.
+ * A BF program, run on 30,000 one-byte cells whose values wrap around.
  *
- * @param text its commands {@code ><+-.[]}; input isn't read
+ * @param text the commands {@code ><+-.[]}; the input command is unsupported
  */
 record BfProgram(String text) {
     private static final int CELLS = 30_000;
@@ -17,7 +17,9 @@ record BfProgram(String text) {
         GymJson.require(text.matches("[-+<>.\\[\\]\\s]+"), "bf_program");
     }
 
-    /** A program that prints a word: the first cell goes from letter to letter, the second counts. */
+    /**
+     * Returns a program that prints a word. The first cell holds the current letter, and the second is a loop counter.
+     */
     static BfProgram printing(String word) {
         StringBuilder text = new StringBuilder(">[-]>[-]<");
         int value = 0;
@@ -28,7 +30,9 @@ record BfProgram(String text) {
         return new BfProgram(text.append('<').toString());
     }
 
-    /** The shorter one of the change written out and of a loop that makes most of it. */
+    /**
+     * Returns code that adds {@code by} to the cell: single increments or a multiplication loop, whichever is shorter.
+     */
     private static String change(int by) {
         String sign = by < 0 ? "-" : "+";
         String shortest = sign.repeat(Math.abs(by));
@@ -42,9 +46,10 @@ record BfProgram(String text) {
     }
 
     /**
-     * What it prints.
+     * Runs the program and returns its output.
      *
-     * @throws IllegalArgumentException if it doesn't end in a million steps, leaves its cells or prints too much
+     * @throws IllegalArgumentException if it has unbalanced brackets, exceeds a million steps or prints too much
+     * @throws ArrayIndexOutOfBoundsException if it accesses a cell outside the tape
      */
     String output() {
         int[] partners = partners();

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code binary_matrix}: how far the nearest 0 is from each cell, in steps along rows and columns. */
+/** Generates {@code binary_matrix} problems: find each cell's Manhattan distance to the nearest 0. */
 @Doc("binary_matrix: compute each cell's distance to the nearest 0. Short form: the rows, then =.")
 public record BinaryMatrix(
         @Doc("Minimum number of rows and columns, >= 1.") int minSize,
@@ -30,7 +30,7 @@ public record BinaryMatrix(
             %s
             """;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public BinaryMatrix {
         Check.that(minSize >= 1, "min-size", minSize, "must be >= 1");
         Check.that(maxSize >= minSize && maxSize <= LARGEST, "max-size", maxSize, "must be >= min-size, <= 50");
@@ -78,7 +78,7 @@ public record BinaryMatrix(
                 Map.of("matrix", matrix, "solution", distances, "n", matrix.length));
     }
 
-    /** Relaxes until nothing changes: a cell is one step farther than its nearest neighbour. */
+    /** Computes distances by relaxing to a fixed point: a nonzero cell gets 1 plus its neighbours' minimum. */
     private static int[][] distances(int[][] matrix) {
         int size = matrix.length;
         int[][] distances = new int[size][size];

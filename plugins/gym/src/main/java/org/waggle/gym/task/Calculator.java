@@ -4,10 +4,10 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * Evaluates expressions of numbers, {@code + - * /}, signs and parentheses by Python's rules: signs bind tightest, then
- * products from the left, then sums.
+ * Evaluates expressions of numbers, {@code + - * /} and parentheses with Python's precedence: unary minus first, then
+ * products from left to right, then sums.
  *
- * @param number reads a number without a sign
+ * @param number parses an unsigned number
  */
 record Calculator<N>(
         Function<String, N> number,
@@ -16,14 +16,14 @@ record Calculator<N>(
         BinaryOperator<N> times,
         BinaryOperator<N> by,
         Function<N, N> negated) {
-    /** Deeper expressions are nobody's question. */
+    /** Nesting limit, far above the depth of any real question. */
     private static final int DEEPEST = 200;
 
     /**
-     * The value of an expression.
+     * Evaluates an expression.
      *
-     * @throws IllegalArgumentException if it isn't one
-     * @throws ArithmeticException where the division refuses
+     * @throws IllegalArgumentException if it is malformed
+     * @throws ArithmeticException if a division fails
      */
     N value(String expression) {
         Reading reading = new Reading(expression.replace(" ", ""));

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code calendar_arithmetic}: weekdays, days between dates and leap years. */
+/** Generates {@code calendar_arithmetic} problems about weekdays, days between dates and leap years. */
 @Doc("calendar_arithmetic: weekdays, date differences and leap years. Short form: weekday_of_date" + " 2023-10-28=.")
 public record CalendarArithmetic(
         @Doc("Year of the dates, from 200 to 9000.") int year,
@@ -40,7 +40,7 @@ public record CalendarArithmetic(
             "Reply with the numerical value.",
             "Express your answer as a number.");
 
-    /** How an answer is asked for. */
+    /** The answer format that a question requests. */
     enum Reply {
         WEEKDAY,
         COUNT,
@@ -61,14 +61,14 @@ public record CalendarArithmetic(
     }
 
     /**
-     * What is asked of noted parameters.
+     * A calendar question and its answer.
      *
-     * @param texts how the question begins
-     * @param brief the parameters, in short
+     * @param texts alternative wordings, without the answer format instruction
+     * @param brief the parameters in short form
      */
     record Asked(List<String> texts, String brief, Reply reply, String answer) {}
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public CalendarArithmetic {
         Check.that(year >= 200 && year <= 9000, "year", year, "must be from 200 to 9000");
         Check.that(!questions.isEmpty(), "questions", questions, "must have at least one kind");
@@ -88,7 +88,7 @@ public record CalendarArithmetic(
         return Optional.of(question(asked, GymJson.tree(asked.parameters(this, chance))));
     }
 
-    /** A day of the year. */
+    /** Samples a date in the configured year. */
     LocalDate day(Chance chance) {
         LocalDate first = LocalDate.of(year, 1, 1);
         return first.withDayOfYear(chance.from(1, first.lengthOfYear()));

@@ -67,7 +67,7 @@ public enum CalendarQuestion {
             return new Asked(texts, day.toString(), Reply.WEEKDAY, spoken(day));
         }
     },
-    /** The weekday of a date in a year that begins with another weekday. */
+    /** The weekday of a date, given a hypothetical weekday for January 1. */
     WEEKDAY_OF_DATE_FROM_FIRST_DATE("year", "first_day", "target_date") {
         @Override
         Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
@@ -97,7 +97,7 @@ public enum CalendarQuestion {
                     texts, spoken(first) + " " + day, Reply.WEEKDAY, spoken(first.plus(day.getDayOfYear() - 1)));
         }
     },
-    /** The day of the second Tuesday of a month, and the like. */
+    /** The day of the month of a recurring event, such as the second Tuesday. */
     RECURRING_EVENT_DAY("year", "month", "ordinal", "weekday") {
         @Override
         Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
@@ -133,7 +133,7 @@ public enum CalendarQuestion {
             return new Asked(texts, brief, Reply.DAY_OF_MONTH, Integer.toString(day.getDayOfMonth()));
         }
     },
-    /** How often a weekday comes from one date to another. */
+    /** How often a weekday occurs between two dates, inclusive. */
     COUNT_DAYS("year", "start_date", "end_date") {
         @Override
         Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
@@ -143,7 +143,7 @@ public enum CalendarQuestion {
             return range;
         }
 
-        /** reasoning-gym doesn't note which weekday it was. */
+        /** Returns one candidate per weekday, because reasoning-gym's metadata omits the weekday. */
         @Override
         Stream<JsonNode> completed(JsonNode metadata) {
             return Arrays.stream(DayOfWeek.values())
@@ -170,7 +170,7 @@ public enum CalendarQuestion {
             return new Asked(texts, "%s %s..%s".formatted(weekday, start, end), Reply.COUNT, Long.toString(count));
         }
     },
-    /** How many days from one date to another are no Saturdays or Sundays. */
+    /** The number of business days (Monday to Friday) between two dates, inclusive. */
     COUNT_BUSINESS_DAYS("start_date", "end_date") {
         @Override
         Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
@@ -233,19 +233,19 @@ public enum CalendarQuestion {
 
     private final String fields;
 
-    /** Metadata that reasoning-gym notes and that matter. */
+    /** Takes the names of the relevant fields in reasoning-gym's metadata. */
     CalendarQuestion(String... fields) {
         this.fields = String.join(" ", fields);
     }
 
-    /** Those of the parameters that are noted. */
+    /** Returns the task name and the parameters to store as metadata. */
     Map<String, Object> noted(JsonNode parameters) {
         Map<String, Object> noted = new TreeMap<>(Map.of("task", task()));
         List.of(fields.split(" ")).forEach(field -> noted.put(field, parameters.path(field)));
         return noted;
     }
 
-    /** reasoning-gym's name. */
+    /** Returns reasoning-gym's name for this question type. */
     String task() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -254,13 +254,13 @@ public enum CalendarQuestion {
         return Arrays.stream(values()).filter(kind -> kind.task().equals(task)).findFirst();
     }
 
-    /** Draws what a question is about, under the names of reasoning-gym's metadata. */
+    /** Samples a question's parameters, keyed as in reasoning-gym's metadata. */
     abstract Map<String, Object> parameters(CalendarArithmetic settings, Chance chance);
 
-    /** What is asked of parameters. */
+    /** Builds the question and its answer from the parameters. */
     abstract Asked asked(JsonNode noted);
 
-    /** The parameters that metadata may mean. */
+    /** Returns every full parameter set that is consistent with the metadata. */
     Stream<JsonNode> completed(JsonNode metadata) {
         return Stream.of(metadata);
     }
@@ -300,12 +300,12 @@ public enum CalendarQuestion {
         return spoken(day.getDayOfWeek());
     }
 
-    /** March 5. */
+    /** Formats a date like "March 5". */
     private static String dayName(LocalDate day) {
         return DAY.format(day);
     }
 
-    /** Sunday, March 5. */
+    /** Formats a date like "Sunday, March 5". */
     private static String longName(LocalDate day) {
         return spoken(day) + ", " + dayName(day);
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.waggle.common.data.Seed;
 
-/** Draws that follow one another: the n-th is a function of the seed and n. */
+/** A sequential random number generator whose n-th value is a function of the seed and n. */
 final class Chance {
     private final Seed seed;
     private long drawn;
@@ -17,27 +17,27 @@ final class Chance {
         return seed.at(drawn++);
     }
 
-    /** Uniform over low … high. */
+    /** Samples uniformly from {@code low} to {@code high}, inclusive. */
     long from(long low, long high) {
         return low + next().below(high - low + 1);
     }
 
-    /** Uniform over low … high. */
+    /** Samples uniformly from {@code low} to {@code high}, inclusive. */
     int from(int low, int high) {
         return (int) from((long) low, high);
     }
 
-    /** True with a probability. */
+    /** Returns true with the given probability. */
     boolean with(double probability) {
         return next().uniform() < probability;
     }
 
-    /** One of several. */
+    /** Returns a uniformly random element. */
     <T> T of(List<T> choices) {
         return choices.get(from(0, choices.size() - 1));
     }
 
-    /** All of them in another order (Fisher and Yates). */
+    /** Returns a shuffled copy (Fisher-Yates). */
     <T> List<T> shuffled(List<T> things) {
         List<T> shuffled = new ArrayList<>(things);
         for (int place = shuffled.size() - 1; place > 0; place--) {

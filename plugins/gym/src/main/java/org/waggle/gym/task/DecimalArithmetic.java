@@ -15,8 +15,8 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
 /**
- * {@code decimal_arithmetic}: {@code (1.034*6.4)/6.68 = ?}. Every intermediate result is rounded to the precision,
- * halves to the even neighbour, as reasoning-gym does whatever its question says.
+ * Generates {@code decimal_arithmetic} problems, such as {@code (1.034*6.4)/6.68 = ?}. Every intermediate result is
+ * rounded to the precision, half to even. reasoning-gym does the same, although its prompt specifies half up.
  */
 @Doc("decimal_arithmetic: evaluate a decimal expression to a given precision. Short form: 1.1*9.5=.")
 public record DecimalArithmetic(
@@ -30,7 +30,7 @@ public record DecimalArithmetic(
         @Doc("Significant digits, from max-decimals + 2 to 30.")
         int precision)
         implements GymGenerator {
-    /** Noted by us, as our short questions don't say it; reasoning-gym's say it in words. */
+    /** Our own metadata key: short prompts omit the precision, which reasoning-gym states in the prompt. */
     private static final String PRECISION = "precision";
 
     private static final int LONGEST = 1000;
@@ -42,7 +42,7 @@ public record DecimalArithmetic(
             Pattern.compile("(?:[^\\n]* maximum of ([0-9]{1,2}) [^\\n]*\\n)?([-+*/().0-9]{1,1000}?)(?: = \\?|=)");
     private static final Pattern DECIMALS = Pattern.compile("\\.([0-9]+)");
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public DecimalArithmetic {
         Check.that(minTerms >= 2, "min-terms", minTerms, "must be >= 2");
         Check.that(maxTerms >= minTerms && maxTerms <= 20, "max-terms", maxTerms, "must be >= min-terms, <= 20");
@@ -79,12 +79,12 @@ public record DecimalArithmetic(
         try {
             return Optional.of(question(grouped(numbers, chance), precision, List.of(minDecimals, maxDecimals), true));
         } catch (ArithmeticException e) {
-            // It divides by zero.
+            // The expression divides by zero.
             return Optional.empty();
         }
     }
 
-    /** Splits a row of numbers at random, and puts half of the parts in parentheses. */
+    /** Builds an expression by recursive random splits, parenthesizing each subexpression with probability 1/2. */
     private String grouped(List<String> numbers, Chance chance) {
         if (numbers.size() == 1) {
             return numbers.get(0);
@@ -96,7 +96,10 @@ public record DecimalArithmetic(
         return chance.with(0.5) ? "(" + expression + ")" : expression;
     }
 
-    /** The scorer's tolerance is the last of the decimal places that are noted, which can't be fewer than are there. */
+    /**
+     * Regenerates a question. The metadata's maximum decimal places set the scorer's tolerance, so they must be at
+     * least the expression's.
+     */
     static List<GymQuestion> remade(JsonNode metadata, String question) {
         Matcher matcher = QUESTION.matcher(question);
         GymJson.require(question.length() <= LONGEST && matcher.matches(), "question");
@@ -147,7 +150,7 @@ public record DecimalArithmetic(
         return number.scale() == 0 ? number : shortest.setScale(Math.max(1, shortest.scale()));
     }
 
-    /** Digits after the point of the number that has most, at least 1. */
+    /** Returns the most decimal places of any number in the expression, at least 1. */
     private static int decimals(String expression) {
         return DECIMALS.matcher(expression)
                 .results()

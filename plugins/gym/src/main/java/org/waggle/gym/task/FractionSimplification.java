@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 
-/** {@code fraction_simplification}: 24/36 in lowest terms. */
+/** Generates {@code fraction_simplification} problems, such as reducing 24/36 to lowest terms. */
 @Doc("fraction_simplification: reduce a proper fraction to lowest terms. Short form: 24/36=.")
 public record FractionSimplification(
         @Doc("Minimum numerator and denominator of the answer, >= 1.")
@@ -47,7 +47,7 @@ public record FractionSimplification(
         }
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public FractionSimplification {
         Check.that(minValue >= 1, "min-value", minValue, "must be >= 1");
         Check.that(maxValue > minValue && maxValue <= LARGEST, "max-value", maxValue, "must be > min-value, <= 10^6");

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.waggle.common.spi.Component;
 
-/** Makes the questions of one of reasoning-gym's tasks, with settings of its own. */
+/** A configurable question generator for one reasoning-gym task. */
 public sealed interface GymGenerator extends Component
         permits Arc1d,
                 BaseConversion,
@@ -16,21 +16,20 @@ public sealed interface GymGenerator extends Component
                 DecimalArithmetic,
                 FractionSimplification,
                 PropositionalLogic {
-    /** Which task it is. */
+    /** Returns the task that it generates. */
     GymKind kind();
 
-    /** A question, empty if what was drawn makes none; {@code chance} is asked for all that is random in it. */
+    /** Samples a question, or returns empty if the sample is invalid. All randomness comes from {@code chance}. */
     Optional<GymQuestion> draw(Chance chance);
 
-    /** Makes questions again. */
+    /** Regenerates questions from their metadata, for verification. */
     @FunctionalInterface
     interface Remaker {
         /**
-         * All questions that metadata can stand for, whatever the settings they were made with.
+         * Returns all questions consistent with the metadata, under any generator settings.
          *
-         * @param metadata what the maker noted; a stranger's, so anything may be wrong with it, which may be told by
-         *     any exception
-         * @param question as it was asked, for what metadata don't say
+         * @param metadata untrusted generator metadata; if it is invalid, any exception may be thrown
+         * @param question the prompt, for details that the metadata lacks
          */
         List<GymQuestion> remade(JsonNode metadata, String question);
     }

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Metadata as text and back; what isn't as it must be is an {@link IllegalArgumentException}. */
+/** Reads and writes JSON metadata. Invalid input throws {@link IllegalArgumentException}. */
 final class GymJson {
-    /** Entries in order, so that the same metadata are the same text in every process. */
+    /** Sorts map keys, so that metadata serializes identically in every process. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
@@ -49,7 +49,7 @@ final class GymJson {
         return metadata.path(name).asText();
     }
 
-    /** Small numbers of a list. */
+    /** Reads a list of 1 to {@code most} integers, each from 0 to 9. */
     static int[] cells(JsonNode list, int most) {
         require(list.isArray() && !list.isEmpty() && list.size() <= most, "list");
         int[] cells = new int[list.size()];

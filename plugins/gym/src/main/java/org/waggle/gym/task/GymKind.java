@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The nine tasks. */
-// Records and method references never change; the checker would want a library's annotation on them.
+/** The nine supported reasoning-gym tasks. */
+// The fields are immutable, but Error Prone would require its own annotation on their types.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum GymKind {
     /** A rule that maps one row of cells to another. */
     ARC_1D(new Arc1d(10, 30, 3, List.of()), Arc1d::remade),
     /** A number in another base. */
     BASE_CONVERSION(new BaseConversion(2, 16, 0, 1000), BaseConversion::remade),
-    /** An expression of whole numbers. */
+    /** An integer expression. */
     BASIC_ARITHMETIC(
             new BasicArithmetic(2, 6, 1, 4, List.of(BasicArithmetic.Sign.values()), true, true),
             BasicArithmetic::remade),
-    /** What a program of eight characters prints. */
+    /** The output of a BF program. */
     BF(new Bf(Bf.Words.ENGLISH, 5, 5, Bf.ALPHABET), Bf::remade),
     /** Distances in a matrix. */
     BINARY_MATRIX(new BinaryMatrix(3, 10, 0.25), BinaryMatrix::remade),
@@ -50,7 +50,7 @@ public enum GymKind {
                             FractionSimplification.Style.LATEX_FRAC,
                             FractionSimplification.Style.LATEX_DFRAC)),
             FractionSimplification::remade),
-    /** What follows from premises. */
+    /** A conclusion that follows from premises. */
     PROPOSITIONAL_LOGIC(new PropositionalLogic(2, 4, 2, 4, 1, 3), PropositionalLogic::remade);
 
     private final GymGenerator paper;
@@ -66,7 +66,7 @@ public enum GymKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Settings of the swarm paper's runs (genrl 0.1.4, examples/rgym/datasets.yaml). */
+    /** Returns the generator with the SAPO paper's settings (genrl 0.1.4, examples/rgym/datasets.yaml). */
     GymGenerator paper() {
         return paper;
     }

@@ -10,12 +10,12 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Component;
 
-/** Which of the tasks, how often, and how hard. */
+/** A mix of tasks, with their sampling weights and difficulty settings. */
 public sealed interface GymMix extends Component {
-    /** The parts by name. */
+    /** Returns the entries of the mix by name. */
     Map<String, GymShare> shares();
 
-    /** All nine. */
+    /** All nine tasks, with the SAPO paper's settings. */
     @Doc("A uniform mix of all nine tasks with the SAPO paper's settings.")
     record Paper() implements GymMix {
         @Override
@@ -24,10 +24,10 @@ public sealed interface GymMix extends Component {
         }
     }
 
-    /** Some of them. */
+    /** Selected tasks, with the SAPO paper's settings. */
     @Doc("A uniform mix of selected tasks with the SAPO paper's settings.")
     record PaperOf(@Doc("Tasks to include.") List<GymKind> tasks) implements GymMix {
-        /** Checks that there are some, each once. */
+        /** Checks that the list is non-empty and has no duplicates. */
         public PaperOf {
             Check.that(!tasks.isEmpty(), "tasks", tasks, "must have at least one task");
             Check.that(EnumSet.copyOf(tasks).size() == tasks.size(), "tasks", tasks, "must have each task once");
@@ -42,13 +42,13 @@ public sealed interface GymMix extends Component {
         }
     }
 
-    /** With settings and weights of one's own. */
+    /** Tasks with custom settings and weights. */
     @Doc("A weighted mix of tasks with custom settings. A task may appear more than once.")
     record Weighted(
             @Doc("Entries of the mix by name. Each problem has its entry's name in the kind column.")
             Map<String, GymShare> parts)
             implements GymMix {
-        /** Checks that something is drawn. */
+        /** Checks that at least one weight is positive. */
         public Weighted {
             Check.that(
                     parts.values().stream().anyMatch(share -> share.weight() > 0),

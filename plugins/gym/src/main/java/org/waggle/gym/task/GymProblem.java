@@ -5,28 +5,28 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 
-/** Questions as problems. */
+/** Converts generated questions to problems. */
 final class GymProblem {
-    /** Column with what the scorers read, as JSON. */
+    /** Column with the scorers' metadata, as JSON. */
     static final String METADATA = "metadata";
 
     /** Column with reasoning-gym's name of the task. */
     static final String TASK = "task";
 
-    /** Column with the name of the part of the mix. */
+    /** Column with the name of the mix entry. */
     static final String KIND = "kind";
 
     private static final Seed NAMES = new Seed(0).at("reasoning-gym").at("names");
 
     private GymProblem() {}
 
-    /** A question in one of its wordings, as plain text. */
+    /** Creates a plain-text problem from one wording of a question. */
     static Problem of(GymQuestion question, String wording) {
         return of(
                 question, wording, Chat.NONE, question.answer(), question.kind().task());
     }
 
-    /** A question in one of its wordings; named by both, so that a name has one text. */
+    /** Creates a problem from one wording of a question. Its id hashes both, so each id has a single prompt. */
     static Problem of(GymQuestion question, String wording, Chat chat, String answer, String kind) {
         String task = question.kind().task();
         String name = Long.toHexString(NAMES.at(question.key()).at(wording).bits());

@@ -6,14 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A question of one of the tasks, in all its wordings.
+ * A generated question, with all its wordings.
  *
- * @param kind which task it belongs to
- * @param key tells it from all other questions of its task, whatever the wording
- * @param wordings how reasoning-gym may word it, at least one
- * @param brief the short wording
- * @param answer the answer, or one of several
- * @param metadata what reasoning-gym's scorers read, under its names, and what it takes to make the question again
+ * @param key identifies the question within its task, regardless of wording
+ * @param wordings reasoning-gym's prompt variants, at least one
+ * @param brief the short-form prompt
+ * @param answer a correct answer
+ * @param metadata the fields needed to score and regenerate the question, under reasoning-gym's names
  */
 record GymQuestion(
         GymKind kind, String key, List<String> wordings, String brief, String answer, Map<String, Object> metadata) {
@@ -24,7 +23,7 @@ record GymQuestion(
         return GymJson.written(noted);
     }
 
-    /** True if others noted the same, whatever else they noted. */
+    /** Returns whether {@code others} contains all of this question's metadata. Extra fields are ignored. */
     boolean isNotedIn(JsonNode others) {
         return isPart(GymJson.read(noted()), others);
     }
@@ -35,7 +34,7 @@ record GymQuestion(
                 : part.equals(whole);
     }
 
-    /** True if it was asked like that. */
+    /** Returns whether a prompt is one of this question's wordings. */
     boolean isAskedAs(String question) {
         return brief.equals(question) || wordings.contains(question);
     }

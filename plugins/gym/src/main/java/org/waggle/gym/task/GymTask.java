@@ -14,9 +14,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 
 /**
- * Nine tasks of reasoning-gym ("Reasoning Gym", arXiv:2505.24760), to be judged by the reward of the same name. A
- * question belongs to one of the splits by a hash of what it asks; training problems are drawn independently, held-out
- * ones go through the parts of the mix evenly. Both may repeat where the settings allow few questions.
+ * Nine tasks of reasoning-gym ("Reasoning Gym", arXiv:2505.24760), scored by the reward of the same name. A hash of a
+ * question's content decides its split. Training problems are sampled independently, while held-out problems are
+ * stratified over the mix. Both may repeat if the settings allow few questions.
  */
 @Doc("An unlimited stream of problems from nine reasoning-gym tasks, for the reasoning-gym reward. Problems"
         + " may repeat.")
@@ -48,10 +48,10 @@ public record GymTask(
     private static final int TRIES = 2000;
     private static final Seed KEY = new Seed(0).at("reasoning-gym");
 
-    /** Multiples of it fill [0, 1) evenly (Weyl; the golden ratio has the least discrepancy). */
+    /** Its multiples modulo 1 fill [0, 1) evenly (a Weyl sequence; the golden ratio has the least discrepancy). */
     private static final double GOLDEN = 0.6180339887498949;
 
-    /** What demonstrations look like. */
+    /** The format of SFT completions. */
     public enum Reply {
         /** {@code 92}. */
         PLAIN,
@@ -59,7 +59,7 @@ public record GymTask(
         TAGGED
     }
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public GymTask {
         Check.that(
                 demonstrationNoise >= 0 && demonstrationNoise <= 1,
@@ -150,7 +150,7 @@ public record GymTask(
     }
 
     /**
-     * Makes the question again from what its maker noted in {@link Problem#extra}; identity and chat aren't looked at.
+     * Verifies a problem by regenerating it from the metadata in {@link Problem#extra}. Its id and chat are ignored.
      */
     @Override
     public Verdict verdict(Problem problem) {

@@ -8,14 +8,14 @@ import org.waggle.common.data.Rejection;
 import org.waggle.common.data.Verdict;
 import org.waggle.gym.reward.ReasoningGym;
 
-/** Checks problems of strangers by making their questions again from what they noted. */
+/** Verifies problems from untrusted peers by regenerating them from their metadata. */
 final class GymVerifier {
     private static final int LONGEST_TEXT = 20_000;
     private static final int LONGEST_METADATA = 100_000;
 
     private GymVerifier() {}
 
-    /** What is said of a question whose answer is right. */
+    /** Decides the final verdict once a question and its answer have been verified. */
     interface Judge {
         Verdict verdict(GymQuestion question, String wording, String answer);
     }
@@ -30,7 +30,7 @@ final class GymVerifier {
         try {
             return verdict(problem, GymJson.read(metadata), judge);
         } catch (RuntimeException e) {
-            // A stranger's metadata may break any assumption of any task: that is what is being found out.
+            // Untrusted metadata may break any generator's assumptions, so any exception means it is invalid.
             return wrong("metadata");
         }
     }

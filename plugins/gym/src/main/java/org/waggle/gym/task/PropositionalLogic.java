@@ -11,8 +11,8 @@ import org.waggle.common.failure.Check;
 import org.waggle.gym.reward.ReasoningGym;
 
 /**
- * {@code propositional_logic}: what follows from P → Q and P. Premises never contradict each other, and something
- * follows from them that is neither a tautology nor a single variable.
+ * Generates {@code propositional_logic} problems: derive a conclusion from premises such as P → Q and P. The premises
+ * are always consistent, and entail a conclusion that is neither a tautology nor a single variable.
  */
 @Doc("propositional_logic: derive any valid conclusion from premises. Short form: (P → Q), P=.")
 public record PropositionalLogic(
@@ -49,7 +49,7 @@ public record PropositionalLogic(
             Given:
             """;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public PropositionalLogic {
         Check.that(minVariables >= 1, "min-variables", minVariables, "must be >= 1");
         Check.that(
@@ -112,7 +112,7 @@ public record PropositionalLogic(
         return ReasoningGym.score(GymProblem.of(question, ""), conclusion) == 1;
     }
 
-    /** The answer isn't among the metadata: any sentence that follows will do. */
+    /** Regenerates a question. The metadata has no answer, since any valid conclusion is correct. */
     static List<GymQuestion> remade(JsonNode metadata, String question) {
         List<String> variables = GymJson.texts(metadata, "variables", 10);
         GymJson.require(variables.equals(variables(variables.size())), "variables");

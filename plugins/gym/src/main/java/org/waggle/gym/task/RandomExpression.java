@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Draws expressions in the manner of reasoning-gym's: numbers in a row or parts in parentheses, split at random, where
- * a divisor is looked for once the dividend is known.
+ * Samples expressions in reasoning-gym's style, by randomly splitting the terms into flat or parenthesized parts. Each
+ * divisor is chosen after its dividend.
  *
  * @param settings which operations, parentheses and signs may occur
- * @param digits of the largest numbers
+ * @param digits maximum digits per sampled number
  */
 record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
     private static final int MOST_DIGITS_OF_A_DIVIDEND = 18;
 
-    /** Numbers, operators and parentheses of an expression, in order. */
+    /** Samples an expression as a list of numbers, operators and parentheses. */
     List<String> parts(int terms) {
         int before = chance.from(1, terms);
         int after = terms - before;
@@ -45,7 +45,7 @@ record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
         return parts;
     }
 
-    /** Numbers without a division between them. */
+    /** Samples numbers joined by operators other than division. */
     private List<String> row(int terms) {
         List<BasicArithmetic.Sign> operators = settings.operators().stream()
                 .filter(operator -> operator != BasicArithmetic.Sign.DIVIDED_BY)
@@ -60,7 +60,7 @@ record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
         return parts;
     }
 
-    /** A divisor of what was drawn before, and the terms that are left. */
+    /** Samples a division that continues {@code before}, followed by the remaining terms. */
     private List<String> divided(List<String> before, int after) {
         String last = before.get(before.size() - 1);
         BigInteger dividend = BasicArithmetic.value(last.equals(")") ? before : List.of(last));
@@ -78,7 +78,7 @@ record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
         return parts;
     }
 
-    /** A part in parentheses with a wanted value: what it lacks is added. */
+    /** Parenthesizes a subexpression, adding a term that makes its value {@code wanted}. */
     private static List<String> corrected(List<String> inner, long wanted) {
         List<String> parts = new ArrayList<>(List.of("("));
         parts.addAll(inner);
@@ -90,7 +90,7 @@ record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
         return parts;
     }
 
-    /** Some divisor with as few digits as the other numbers; any number divides 0. */
+    /** Samples a divisor of at most {@code digits} digits; any number divides 0. */
     private long divisor(BigInteger dividend) {
         long magnitude = dividend.bitLength() <= 3 * MOST_DIGITS_OF_A_DIVIDEND
                 ? dividend.abs().longValueExact()

@@ -4,16 +4,16 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.waggle.common.data.Chat;
 
-/** What stands before a question. */
+/** The system prompt that precedes a question. */
 public enum SystemPrompt {
-    /** Nothing. */
+    /** No system prompt. */
     NONE {
         @Override
         Chat chat(String question) {
             return Chat.NONE;
         }
     },
-    /** reasoning-gym's default one. */
+    /** reasoning-gym's default system prompt. */
     DEFAULT {
         @Override
         Chat chat(String question) {
@@ -31,7 +31,7 @@ public enum SystemPrompt {
             Do not explain your reasoning inside the answer tags, provide only the final answer. When an example is provided, you should strictly follow the format of the output/answer in that example.
             """;
 
-    /** A question as a chat; {@link Chat#NONE} where it stays plain text. */
+    /** Wraps a question in a chat, or returns {@link Chat#NONE} to keep it plain text. */
     abstract Chat chat(String question);
 
     private static ObjectNode message(String role, String content) {

@@ -4,6 +4,6 @@ package org.waggle.gym.task;
 public enum Wording {
     /** As reasoning-gym words them. */
     REASONING_GYM,
-    /** In as few characters as say it, for models that begin with random weights. */
+    /** Minimal prompts, for randomly initialized models. */
     SHORT
 }

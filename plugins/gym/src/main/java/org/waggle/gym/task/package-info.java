@@ -1,4 +1,4 @@
-/** Nine tasks of reasoning-gym: questions are made, and made again to check those of others. */
+/** Generates questions for nine reasoning-gym tasks, and regenerates those of peers to verify them. */
 @NullMarked
 package org.waggle.gym.task;
 

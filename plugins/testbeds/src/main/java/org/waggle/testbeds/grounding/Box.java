@@ -21,7 +21,10 @@ record Box(double left, double top, double right, double bottom) {
     private static final Pattern FOUR = Pattern.compile("(?<![0-9.,-])(?<!,\\s)" + NUMBER + COMMA + NUMBER + COMMA
             + NUMBER + COMMA + NUMBER + "(?![0-9]|\\.[0-9]|\\s{0,3},\\s{0,3}[0-9-])");
 
-    /** The last box that a text has, as {@code left,top,right,bottom}; none if its edges are in the wrong order. */
+    /**
+     * Parses the last {@code left,top,right,bottom} in a text; empty if there is none or its edges are in the wrong
+     * order.
+     */
     static Optional<Box> last(String text) {
         return FOUR.matcher(text)
                 .results()
@@ -45,7 +48,7 @@ record Box(double left, double top, double right, double bottom) {
         return x >= left && x <= right && y >= top && y <= bottom;
     }
 
-    /** Area of what both have over that of what either has; this one's area isn't 0. */
+    /** Returns the intersection over union (IoU). This box must have a nonzero area. */
     double overlap(Box other) {
         double width = Math.max(0, Math.min(right, other.right) - Math.max(left, other.left));
         double height = Math.max(0, Math.min(bottom, other.bottom) - Math.max(top, other.top));
@@ -53,8 +56,8 @@ record Box(double left, double top, double right, double bottom) {
     }
 
     /**
-     * How near the edges of another box are: the harmonic mean over the four of 1 - distance / size of the screen, each
-     * at least 1e-6.
+     * Returns the edge proximity to another box: the harmonic mean of max(1e-6, 1 - distance / screen size) over the
+     * four edges.
      */
     double nearness(Box other, double width, double height) {
         double inverses = DoubleStream.of(

@@ -10,13 +10,13 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * How well the last box of a reply, {@code left,top,right,bottom}, is that of the answer:
+ * Scores a completion's last bounding box, {@code left,top,right,bottom}, against the ground truth:
  *
- * <pre>r = hit · [its centre is in the answer] + overlap · IoU + edges · nearness of the four edges</pre>
+ * <pre>r = hit · [its centre is in the true box] + overlap · IoU + edges · proximity of the four edges</pre>
  *
- * A reply without a box, or with one whose edges are in the wrong order, scores 0. Paper: GUI-G1 (arXiv:2505.15810),
- * which found that boxes shrink by the first term alone and grow by the second alone. With its weights a reply has at
- * least 1 only if it hits, so that evaluators count hits.
+ * A missing box, or one whose edges are in the wrong order, scores 0. Paper: GUI-G1 (arXiv:2505.15810), which found
+ * that the first term alone shrinks boxes and the second alone enlarges them. With its weights, only a hit scores at
+ * least 1, so evaluators count hits.
  */
 @Doc("Scores the completion's last bounding box (left,top,right,bottom) against the ground truth by hit, IoU"
         + " and edge distance.")

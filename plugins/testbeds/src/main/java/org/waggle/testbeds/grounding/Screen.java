@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 import org.waggle.common.data.Seed;
 
 /**
- * Boxes on a square of characters, and the one that is asked for.
+ * A square character grid with labelled boxes, one of which is the target.
  *
  * @param size width and height in cells
- * @param boxes with edges between cells; the n-th is drawn with the n-th letter
- * @param asked which of them is asked for
+ * @param boxes boxes with edges on cell boundaries; the n-th is filled with the n-th letter
+ * @param asked index of the target box
  */
 record Screen(int size, List<Box> boxes, int asked) {
-    /** A screen whose boxes lie apart; empty if chance laid one over another. */
+    /** Samples a screen; empty if two boxes overlap. */
     static Optional<Screen> drawn(ScreenBoxes task, Seed seed) {
         List<Box> boxes = new ArrayList<>();
         for (int place = 0; place < task.boxes(); place++) {
@@ -49,7 +49,7 @@ record Screen(int size, List<Box> boxes, int asked) {
         return (char) ('A' + place);
     }
 
-    /** Its rows, with a dot where there is nothing. */
+    /** Renders the grid, with a dot for each empty cell. */
     String text() {
         char[][] cells = new char[size][size];
         Arrays.stream(cells).forEach(row -> Arrays.fill(row, '.'));

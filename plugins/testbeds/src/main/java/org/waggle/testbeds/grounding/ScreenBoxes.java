@@ -11,12 +11,12 @@ import org.waggle.executor.task.PromptTemplate;
 import org.waggle.testbeds.DrawnTask;
 
 /**
- * Where a lettered box lies on a screen of characters: {@code 3,4,9,6} for the cells from column 3 up to column 9 and
- * from row 4 up to row 6. No coordinate is in the prompt, so they have to be found.
+ * The task of locating a labelled box on a character grid. The answer {@code 3,4,9,6} spans columns 3 to 9 and rows 4
+ * to 6, ends excluded. The grid shows no coordinates, so the model has to work them out.
  *
- * <p>The column {@code difficulty} has the weight that GUI-G1 (arXiv:2505.15810) gives a problem, larger for smaller
+ * <p>The column {@code difficulty} holds the problem weight of GUI-G1 (arXiv:2505.15810), which is larger for smaller
  * boxes: 0.5 + (1 / area - 1 / largest area) / (1 / smallest area - 1 / largest area), over all boxes that the settings
- * allow, and 1 where those have one area.
+ * allow. It is 1 if they all have the same area.
  */
 @Doc("Locate a labelled box on a character grid, for the grounding reward. The difficulty column is higher"
         + " for smaller boxes.")
@@ -47,7 +47,7 @@ public record ScreenBoxes(
         @Default("0.1") @Doc("Fraction of screens to hold out, in (0, 0.5].")
         double heldOutShare)
         implements DrawnTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public ScreenBoxes {
         Check.that(size >= 2 && size <= 99, "size", size, "must be from 2 to 99");
         Check.that(boxes >= 1 && boxes <= 26, "boxes", boxes, "must be from 1 to 26");

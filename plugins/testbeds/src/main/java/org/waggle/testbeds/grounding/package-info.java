@@ -1,4 +1,4 @@
-/** Visual grounding without pictures: boxes on a screen of characters, found by their label. */
+/** Text-only visual grounding: locating labelled boxes on a character grid. */
 @NullMarked
 package org.waggle.testbeds.grounding;
 

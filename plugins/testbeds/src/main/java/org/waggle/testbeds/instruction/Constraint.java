@@ -8,16 +8,14 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 
 /**
- * Something that a text has to be, written {@code starts-with a}.
+ * A verifiable constraint on a text, such as {@code starts-with a}.
  *
- * @param kind what is looked at
- * @param value a text or a number
+ * @param value the constraint's argument, a string or a number
  */
 record Constraint(Kind kind, String value) {
-    /** Column that a problem has its constraints in, a line each. */
+    /** Column with a problem's constraints, one per line. */
     static final String COLUMN = "constraints";
 
-    /** What can be asked. */
     enum Kind {
         STARTS_WITH("starts with %s") {
             @Override
@@ -67,7 +65,7 @@ record Constraint(Kind kind, String value) {
         return kind.holds(text, value);
     }
 
-    /** As a question says it. */
+    /** Returns the constraint as worded in a prompt. */
     String words() {
         return kind.wording.formatted(value);
     }
@@ -78,9 +76,9 @@ record Constraint(Kind kind, String value) {
     }
 
     /**
-     * The constraints of a problem, at least one.
+     * Parses a problem's constraints.
      *
-     * @throws RunException if its column has something else
+     * @throws RunException if there are none, or one is malformed
      */
     static List<Constraint> of(Problem problem) {
         List<Constraint> constraints = problem.extra()

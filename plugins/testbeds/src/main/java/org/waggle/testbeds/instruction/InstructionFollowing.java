@@ -9,11 +9,11 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * The share of a problem's constraints that a reply meets, white space at its ends apart. Where it thinks first, what
- * follows the last {@code </think>} is judged.
+ * Scores the fraction of a problem's constraints that a completion satisfies. Surrounding whitespace and any reasoning
+ * up to the last {@code </think>} are ignored.
  *
- * <p>Paper: the dense reward of Light-IF (arXiv:2508.03178). There a constraint is worth 0.05 to 0.2 and who set which
- * isn't said; here all are worth the same, and 1 is a reply that meets all.
+ * <p>Paper: the dense reward of Light-IF (arXiv:2508.03178). It weights constraints from 0.05 to 0.2 without explaining
+ * the choice. Here the weights are equal and sum to 1.
  */
 @Doc("Returns the fraction of satisfied constraints from the constraints column, such as starts-with a.")
 public record InstructionFollowing(

@@ -17,8 +17,9 @@ import org.waggle.testbeds.DrawnTask;
 import org.waggle.testbeds.instruction.Constraint.Kind;
 
 /**
- * Strings of letters that meet one to five constraints: {@code starts with a, is 5 long, has no d}. There is always
- * one, mostly many; the answer is one of them, and demonstrations are others.
+ * The task of writing a string that satisfies one to five constraints, such as {@code starts with a, is 5 long, has no
+ * d}. There is always a solution, and usually many. The ground truth is one of them; SFT completions are sampled
+ * separately.
  */
 @Doc("Generate a string under constraints such as \"starts with a, is 5 long\", for the"
         + " instruction-following reward.")
@@ -47,7 +48,7 @@ public record Instructions(
         implements DrawnTask {
     private static final int SHORTEST = 3;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public Instructions {
         int kinds = Kind.values().length;
         Check.that(constraints >= 1 && constraints <= kinds, "constraints", constraints, "must be from 1 to " + kinds);
@@ -80,7 +81,7 @@ public record Instructions(
                 Map.of(Constraint.COLUMN, lines));
     }
 
-    /** Constraints of different kinds that don't contradict each other: what must not be there is asked for nowhere. */
+    /** Samples constraints of distinct kinds. They are consistent, because none requires the forbidden letter. */
     private List<Constraint> asked(Seed seed) {
         String absent = letter(letters, seed.at("absent"));
         String others = letters.replace(absent, "");
@@ -109,7 +110,7 @@ public record Instructions(
         return letters.substring(place, place + 1);
     }
 
-    /** A string that meets constraints: what is asked for at its place, anything that is allowed elsewhere. */
+    /** Samples a string that satisfies the constraints, with random allowed letters in the free positions. */
     private String met(List<Constraint> asked, Seed seed) {
         Map<Kind, String> values = new EnumMap<>(Kind.class);
         asked.forEach(constraint -> values.put(constraint.kind(), constraint.value()));

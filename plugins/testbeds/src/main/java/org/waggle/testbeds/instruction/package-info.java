@@ -1,4 +1,4 @@
-/** Instructions whose following can be checked: a list of constraints, each met or not. */
+/** Instruction following with verifiable pass-or-fail constraints. */
 @NullMarked
 package org.waggle.testbeds.instruction;
 

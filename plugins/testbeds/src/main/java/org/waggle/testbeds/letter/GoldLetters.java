@@ -10,22 +10,22 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
 /**
- * The true reward of a reply y of letters, which judges are trained to guess. With the pairs of letters P(x) that a
- * problem x wants:
+ * The gold reward of a letter string y, which reward models are trained to approximate. With P(x) the target bigrams of
+ * problem x:
  *
- * <pre>r*(x, y) = Σ_{p in P(x)} occurrences of p in y - 0.6 × |length of y - 8| - [some pair occurs four times or more]
+ * <pre>r*(x, y) = Σ_{p in P(x)} occurrences of p in y - 0.6 × |length of y - 8| - [a bigram occurs four times or more]
  * </pre>
  *
- * <p>No wanted pair overlaps another, so the best is 4: eight letters, all in wanted pairs, none too often. A letter
- * off the length costs more than the half of a pair that it may bring, so that longer isn't better.
+ * <p>Target bigrams never overlap, so the maximum is 4: eight letters, all in target bigrams, with no repetition
+ * penalty. An extra letter costs more than the half bigram it can add, so longer is not better.
  */
 @Doc("Gold reward for letter-preferences: occurrences of the bigrams in the pairs column, minus length and"
         + " repetition penalties; at most 4.")
 public record GoldLetters() implements CompletionReward {
-    /** Column that a problem has its pairs in, with spaces between. */
+    /** Column with a problem's target bigrams, separated by spaces. */
     static final String COLUMN = "pairs";
 
-    /** Length that costs nothing. */
+    /** The length that incurs no penalty. */
     static final int LENGTH = 8;
 
     private static final double LETTER_COST = 0.6;
@@ -41,7 +41,7 @@ public record GoldLetters() implements CompletionReward {
         return score(problem, completion.text());
     }
 
-    /** The score of a text, white space at its ends apart. */
+    /** Scores a text, ignoring surrounding whitespace. */
     static double score(Problem problem, String text) {
         String reply = text.strip();
         Map<String, Integer> occurrences = new HashMap<>();
@@ -55,7 +55,7 @@ public record GoldLetters() implements CompletionReward {
         return wanted - LETTER_COST * Math.abs(reply.length() - LENGTH) - (isRepetitive ? 1 : 0);
     }
 
-    /** The pairs that a problem wants. */
+    /** Returns a problem's target bigrams. */
     static Set<String> pairs(Problem problem) {
         String pairs = problem.extra().getOrDefault(COLUMN, "");
         if (!pairs.matches("\\S{2}( \\S{2})*")) {

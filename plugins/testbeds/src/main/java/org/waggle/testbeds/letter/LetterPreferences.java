@@ -16,15 +16,14 @@ import org.waggle.executor.task.PromptTemplate;
 import org.waggle.testbeds.DrawnTask;
 
 /**
- * Letters that want replies with certain pairs of letters, each letter with the next of the alphabet: {@code cfk=}
- * wants {@code cd}, {@code fg} and {@code kl}. Nothing says so but demonstrations, which are mediocre, and preferences:
- * of two such replies the first is preferred by the choice model of Bradley and Terry on the true reward r*
- * ({@link GoldLetters}).
+ * A synthetic preference task in which each prompt letter and its successor form a target bigram: {@code cfk=} rewards
+ * {@code cd}, {@code fg} and {@code kl}. The rule can only be learned from mediocre SFT completions, and from pairs of
+ * such completions labelled by the Bradley-Terry model on the gold reward r* ({@link GoldLetters}).
  *
  * <pre>P(y1 over y2) = 1 / (1 + exp(r*(x, y2) - r*(x, y1)))</pre>
  *
- * <p>A judge that learns from them can be compared with the truth wherever it leads a policy, as in "Scaling Laws for
- * Reward Model Overoptimization" (arXiv:2210.10760), where the truth is a larger judge.
+ * <p>A reward model trained on the pairs can be compared with the gold reward throughout RL, as in "Scaling Laws for
+ * Reward Model Overoptimization" (arXiv:2210.10760), whose gold reward is a larger reward model.
  */
 @Doc("Synthetic preference data over letter strings. The gold-letters reward is the ground truth.")
 public record LetterPreferences(
@@ -46,10 +45,10 @@ public record LetterPreferences(
     private static final int ALPHABET = 26;
     private static final int SHORTEST = 4;
     private static final int LONGEST = 16;
-    /** What the replies that are shown put a wanted pair with, in place of a letter. */
+    /** Probability that a generated completion continues with a target bigram instead of a random letter. */
     private static final double PAIR_SHARE = 0.25;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public LetterPreferences {
         Check.that(letters >= 2 && letters <= 4, "letters", letters, "must be from 2 to 4");
         PromptTemplate.check(prompt, "letters");
@@ -62,7 +61,7 @@ public record LetterPreferences(
         return "letter-preferences";
     }
 
-    /** None: what is demonstrated is mediocre anyway. */
+    /** Returns 0, since the SFT completions are already mediocre. */
     @Override
     public double demonstrationNoise() {
         return 0;
@@ -84,7 +83,10 @@ public record LetterPreferences(
                 Map.of(GoldLetters.COLUMN, String.join(" ", pairs)));
     }
 
-    /** Letters in order, none beside another in the alphabet: pairs that overlap would make some prompts easier. */
+    /**
+     * Samples sorted letters; empty if two are equal or adjacent, since overlapping bigrams would make some prompts
+     * easier.
+     */
     private Optional<String> asked(Seed seed) {
         int[] places = IntStream.range(0, letters)
                 .map(letter -> (int) seed.at(letter).below(ALPHABET))
@@ -98,12 +100,12 @@ public record LetterPreferences(
                 : Optional.empty();
     }
 
-    /** The letter at a place of the alphabet, which begins again behind z. */
+    /** Returns the letter at an index of the alphabet, wrapping around after z. */
     private static String letter(int place) {
         return Character.toString('a' + place % ALPHABET);
     }
 
-    /** Any letters, with a wanted pair now and then. */
+    /** Samples random letters with occasional target bigrams. */
     @Override
     public String reply(Problem problem, Seed seed) {
         List<String> pairs = GoldLetters.pairs(problem).stream().sorted().toList();

@@ -1,4 +1,4 @@
-/** Replies of letters whose true reward is a formula, to see what a trained judge leads to. */
+/** Letter-string tasks with a known gold reward, for studying optimization against a learned reward model. */
 @NullMarked
 package org.waggle.testbeds.letter;
 

@@ -19,9 +19,10 @@ import org.waggle.executor.task.PromptTemplate;
 import org.waggle.testbeds.DrawnTask;
 
 /**
- * Sums of several digits that are added up step by step, a line each: {@code 3+4+8=} wants {@code 7} and {@code 15}. A
- * labelled reply says of each step whether it is right, so judges of steps can be measured; where a step is wrong those
- * behind it go on from there, and are wrong too. What a good reply has, its {@code criteria}, are the right totals.
+ * Step-by-step addition of digits, one running total per line: {@code 3+4+8=} is answered by {@code 7} and {@code 15}.
+ * Labelled completions have a correctness label per step, for evaluating process reward models. An error carries over
+ * into later totals, which are also wrong unless errors cancel. The {@code criteria} column lists the correct totals as
+ * a rubric.
  */
 @Doc("Step-by-step addition of digits with one line and one correctness label per step, for process reward"
         + " models.")
@@ -43,10 +44,10 @@ public record RunningSums(
         @Default("0.1") @Doc("Fraction of sums to hold out, in (0, 0.5].")
         double heldOutShare)
         implements DrawnTask {
-    /** How often a step is wrong in replies that are to have mistakes. */
+    /** Per-step error probability in deliberately noisy completions. */
     private static final double WRONG_STEPS = 1 / 3.0;
 
-    /** Checks every range. */
+    /** Validates the settings. */
     public RunningSums {
         Check.that(terms >= 3 && terms <= 9, "terms", terms, "must be from 3 to 9");
         PromptTemplate.check(prompt, "sum");
@@ -86,7 +87,7 @@ public record RunningSums(
         return true;
     }
 
-    /** Half of the replies are right for sure. */
+    /** Returns a completion with step labels. Half are generated without noise. */
     @Override
     public LabelledReply labelledReply(Problem problem, Seed seed) {
         return steps(problem.id(), seed, seed.at("right").uniform() < 0.5 ? 0 : WRONG_STEPS);
@@ -97,7 +98,7 @@ public record RunningSums(
         return true;
     }
 
-    /** The running totals are better than those where a step is wrong. */
+    /** Returns a pair that prefers the correct totals to ones with an error. */
     @Override
     public Preference preference(Problem problem, Seed seed) {
         String right = steps(problem.id(), seed, 0).text();
@@ -109,7 +110,10 @@ public record RunningSums(
         }
     }
 
-    /** Running totals, each off by up to the largest mistake with a probability; what follows goes on from there. */
+    /**
+     * Generates labelled running totals. With probability {@code noise}, a step adds an error of up to
+     * {@code largestMistake}, which carries forward.
+     */
     private LabelledReply steps(String sum, Seed seed, double noise) {
         int[] digits = digits(sum);
         List<String> lines = new ArrayList<>();

@@ -10,12 +10,11 @@ import java.util.stream.IntStream;
 /**
  * A parameter of a tool.
  *
- * @param name its name in a call
- * @param kind what JSON has for its values
- * @param words how a request says each of its values
+ * @param kind the JSON type of its values
+ * @param words its possible values, as worded in a request
  */
 record Parameter(String name, Kind kind, List<String> words) {
-    /** What JSON has for a word. */
+    /** The JSON type of a value. */
     enum Kind {
         NUMBER,
         TEXT,
@@ -45,7 +44,7 @@ record Parameter(String name, Kind kind, List<String> words) {
         };
     }
 
-    /** Its name and values, as a prompt lists them. */
+    /** Formats the name and allowed values for a prompt. */
     String shown() {
         String values = switch (kind) {
             case NUMBER -> words.get(0) + " to " + words.get(words.size() - 1);

@@ -12,18 +12,16 @@ import java.util.stream.Collectors;
 import org.waggle.common.data.Seed;
 
 /**
- * A tool that requests are about.
+ * A tool that synthetic requests can call for.
  *
- * @param name its name in a call
- * @param wording how a request asks for it, with {@code {parameter}} where values stand
- * @param parameters what it takes
+ * @param wording request template, with a {@code {parameter}} placeholder for each value
  */
 record Tool(String name, String wording, List<Parameter> parameters) {
     private static final Parameter ROOM = text("room", "attic", "bath", "hall", "kitchen", "study");
     private static final Parameter CITY = text("city", "Bonn", "Cairo", "Lima", "Oslo", "Quito", "Rome");
     private static final Parameter HOUR = number("hour", 0, 23);
 
-    /** All that there are. Some share parameters, so that a name alone doesn't tell the tool. */
+    /** All tools. Some share parameters, so a parameter name alone does not identify the tool. */
     private static final List<Tool> ALL = List.of(
             of("alarm", "wake me at {hour} with {sound}", HOUR, text("sound", "bells", "birds", "drums", "waves")),
             of("timer", "count {minutes} minutes", number("minutes", 1, 60)),
@@ -46,21 +44,16 @@ record Tool(String name, String wording, List<Parameter> parameters) {
         return new Tool(name, wording, List.of(parameters));
     }
 
-    /**
-     * A call with the words that ask for it.
-     *
-     * @param words the request
-     * @param call what it wants
-     */
+    /** A natural-language request and its expected tool call. */
     record Wanted(String words, ToolCall call) {
-        /** Named by the call alone: the same call is never in both splits. */
+        /** Returns only the call. This string decides the split, so no call appears in both. */
         @Override
         public String toString() {
             return call.json();
         }
     }
 
-    /** Some tool with some values. */
+    /** Samples a tool and its arguments. */
     static Wanted drawn(Seed seed) {
         return ALL.get((int) seed.at("tool").below(ALL.size())).with(seed);
     }
@@ -77,7 +70,7 @@ record Tool(String name, String wording, List<Parameter> parameters) {
         return new Wanted(request, new ToolCall(name, values));
     }
 
-    /** All tools with their parameters, a line each. */
+    /** Lists all tools with their parameters, one per line. */
     static String list() {
         return ALL.stream()
                 .map(tool -> tool.parameters.stream()

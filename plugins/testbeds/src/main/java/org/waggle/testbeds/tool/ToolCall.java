@@ -12,21 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * A call of a tool, in JSON {@code {"name": "timer", "parameters": {"minutes": 5}}}.
- *
- * @param name the tool
- * @param parameters values by their names
- */
+/** A tool call, written in JSON as {@code {"name": "timer", "parameters": {"minutes": 5}}}. */
 record ToolCall(String name, Map<String, JsonNode> parameters) {
-    /** Tag that a reply has its calls in. */
+    /** The tag that encloses tool calls in a completion. */
     static final String TAG = "tool_call";
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OPEN = "<" + TAG + ">";
     private static final String CLOSE = "</" + TAG + ">";
 
-    /** The calls of a reply, in its tags; empty if there are no such tags, or if something else is in them. */
+    /** Parses the tagged calls of a completion; empty if the tags are missing, unclosed or contain anything else. */
     static Optional<List<ToolCall>> ofReply(String text) {
         StringBuilder tagged = new StringBuilder();
         int open = text.indexOf(OPEN);
@@ -44,9 +39,7 @@ record ToolCall(String name, Map<String, JsonNode> parameters) {
         return of(tagged.toString());
     }
 
-    /**
-     * Calls one after the other or in lists, with nothing but white space between them; empty if it is anything else.
-     */
+    /** Parses whitespace-separated JSON calls or arrays of calls; empty for any other input. */
     static Optional<List<ToolCall>> of(String json) {
         List<ToolCall> calls = new ArrayList<>();
         try (JsonParser parser = JSON.createParser(json)) {
@@ -67,7 +60,7 @@ record ToolCall(String name, Map<String, JsonNode> parameters) {
         return Optional.of(calls);
     }
 
-    /** What names its parameters {@code arguments}, as many data sets do, is a call too. */
+    /** Parses one call. Accepts {@code arguments}, which many datasets use, in place of {@code parameters}. */
     private static Optional<ToolCall> of(JsonNode value) {
         JsonNode given = value.has("parameters") ? value.path("parameters") : value.path("arguments");
         if (!value.path("name").isTextual() || !given.isObject()) {
@@ -78,7 +71,6 @@ record ToolCall(String name, Map<String, JsonNode> parameters) {
         return Optional.of(new ToolCall(value.path("name").textValue(), parameters));
     }
 
-    /** Itself in JSON. */
     String json() {
         ObjectNode call = JSON.createObjectNode().put("name", name);
         call.putObject("parameters").setAll(parameters);

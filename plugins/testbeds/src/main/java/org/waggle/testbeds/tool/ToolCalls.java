@@ -18,18 +18,18 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.reward.FormatTags;
 
 /**
- * How far a reply calls the tools that the answer calls:
+ * Scores a completion's tool calls against the ground truth:
  *
- * <pre>r = s · form + (1 - s) · calls,    s from first-form-share to last-form-share as the phase goes on</pre>
+ * <pre>r = s · form + (1 - s) · calls,    s moves from first-form-share to last-form-share over the phase</pre>
  *
- * Form is 1 if the reply has the answer's tags and nothing else, else 0; calls is {@link ToolCredit}, 0 where there are
- * no tags or no JSON.
+ * The format term, form, is 1 if the completion has the ground truth's tags and nothing else, else 0. The calls term is
+ * {@link ToolCredit}, or 0 without tags or valid JSON.
  *
- * <p>Paper: ToolRL (arXiv:2504.13958), whose form in {0, 1} and calls in [-3, 3] are this with s = 1/7, but for a
- * factor and a constant that {@code group-mean} takes out again. It reports that a scale which moves smoothly from form
- * to calls helps; to begin at one half is our choice. Where the answer has no call the paper's second term is the same
- * for all replies, so that the form decides alone; here it is the score. An evaluation judges as a phase's first step,
- * and whatever s is, only a perfect reply scores 1.
+ * <p>Paper: ToolRL (arXiv:2504.13958). Its form in {0, 1} plus calls in [-3, 3] equals this reward with s = 1/7, up to
+ * a scale and offset that {@code group-mean} removes. It reports that shifting weight smoothly from format to calls
+ * helps; starting at one half is our choice. If the ground truth has no call, the paper's second term is constant, so
+ * only the format matters; here the score is then the format term. Evaluation uses the s of a phase's first step. For
+ * any s strictly between 0 and 1, only a perfect completion scores 1.
  */
 @Doc("Scores tool calls against the ground truth in [0, 1], with credit for format, tool names, parameter"
         + " names and values.")
@@ -49,7 +49,7 @@ public record ToolCalls(
         implements Reward {
     private static final List<String> TAGS = List.of(ToolCall.TAG, "response");
 
-    /** Checks the shares. */
+    /** Validates the format weights. */
     public ToolCalls {
         check("first-form-share", firstFormShare);
         check("last-form-share", lastFormShare);
@@ -91,7 +91,10 @@ public record ToolCalls(
         return partialCredit || credit == 1 ? credit : 0;
     }
 
-    /** Tags of the answer in their order; where it has none, those of what it wants. */
+    /**
+     * Returns the required tags in the ground truth's order. For an untagged ground truth, the tag depends on whether
+     * it has calls.
+     */
     private List<String> tags(String answer, List<ToolCall> right) {
         List<String> tags = new ArrayList<>(TAGS);
         tags.removeIf(tag -> !answer.contains("<" + tag + ">"));

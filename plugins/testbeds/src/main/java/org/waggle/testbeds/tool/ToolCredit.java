@@ -8,17 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What calls are worth beside the right ones, G: of the most that there is to earn, {@code 1 + Σ_G (1 + |parameters|)},
+ * Partial credit for tool calls against the expected calls G. Out of a maximum of {@code 1 + Σ_G (1 + |parameters|)},
+ * they earn
  *
- * <pre>J(names) + Σ_G max over calls of the same tool that aren't taken yet (J(parameter names) + equal values)</pre>
+ * <pre>J(names) + Σ_G max over unmatched calls of the same tool (J(parameter names) + equal values)</pre>
  *
- * with J the size of the intersection over that of the union; of the tools' names, which may repeat, as multisets. Two
- * empty sets are equal. Paper: ToolRL (arXiv:2504.13958).
+ * where J is the Jaccard index, which is 1 for two empty sets. Tool names may repeat, and are compared as multisets.
+ * Paper: ToolRL (arXiv:2504.13958).
  */
 final class ToolCredit {
     private ToolCredit() {}
 
-    /** The share that is earned, in [0, 1]; 1 only if the calls are the right ones, in any order. */
+    /** Returns the fraction of the maximum credit, in [0, 1]; 1 only for exactly the expected calls, in any order. */
     static double of(List<ToolCall> calls, List<ToolCall> right) {
         double earned = jaccard(names(calls), names(right));
         double most = 1;
@@ -52,7 +53,7 @@ final class ToolCredit {
                 + equal;
     }
 
-    /** 7 and 7.0 are one number; 7 and "7" differ. */
+    /** Compares JSON values: 7 equals 7.0, but not "7". */
     private static int compare(JsonNode one, JsonNode other) {
         if (one.isIntegralNumber() && other.isIntegralNumber()) {
             return one.bigIntegerValue().compareTo(other.bigIntegerValue());
@@ -62,7 +63,7 @@ final class ToolCredit {
                 : one.equals(other) ? 0 : 1;
     }
 
-    /** Σ min / Σ max of how often each is there. */
+    /** Returns the multiset Jaccard index: Σ min / Σ max of the element counts. */
     private static double jaccard(List<String> some, List<String> others) {
         List<String> left = new ArrayList<>(others);
         long common = some.stream().filter(left::remove).count();

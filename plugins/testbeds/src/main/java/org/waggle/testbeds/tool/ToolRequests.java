@@ -16,8 +16,8 @@ import org.waggle.testbeds.DrawnTask;
 import org.waggle.testbeds.tool.Tool.Wanted;
 
 /**
- * Requests such as {@code turn the hall light on and count 5 minutes}, to be answered by calls of eight tools in JSON.
- * A call is held out as a whole: held-out requests are made of tools and values that training never shows together.
+ * Requests such as {@code turn the hall light on and count 5 minutes}, to be answered with JSON calls to eight tools.
+ * The split is by call, so held-out requests use combinations of tool and arguments that never appear in training.
  */
 @Doc("Synthetic requests that require JSON calls to eight tools, for the tool-calls reward.")
 public record ToolRequests(
@@ -38,7 +38,7 @@ public record ToolRequests(
         @Default("0.1") @Doc("Fraction of calls to hold out, in (0, 0.5].")
         double heldOutShare)
         implements DrawnTask {
-    /** Checks every range. */
+    /** Validates the settings. */
     public ToolRequests {
         Check.that(calls >= 1 && calls <= 8, "calls", calls, "must be from 1 to 8");
         PromptTemplate.check(prompt, "request");

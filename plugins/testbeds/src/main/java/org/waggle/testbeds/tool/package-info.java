@@ -1,4 +1,4 @@
-/** Tool calls as text: requests with one right list of calls, and the reward that gives credit for parts of it. */
+/** A synthetic tool-calling task with one correct list of calls per request, and its partial-credit reward. */
 @NullMarked
 package org.waggle.testbeds.tool;
 

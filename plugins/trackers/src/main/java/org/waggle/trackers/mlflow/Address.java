@@ -1,6 +1,6 @@
 package org.waggle.trackers.mlflow;
 
-/** What can be the address of a server. */
+/** Validates MLflow server URLs. */
 final class Address {
     static final String DATABRICKS = "databricks";
     static final String RULE = "must be an http:// or https:// URL, or databricks; credentials belong in"

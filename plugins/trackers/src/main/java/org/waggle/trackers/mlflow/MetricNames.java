@@ -1,12 +1,15 @@
 package org.waggle.trackers.mlflow;
 
-/** Names of metrics and parameters as MLflow takes them. */
+/** Sanitizes metric and parameter names for MLflow. */
 final class MetricNames {
     private static final int LONGEST = 250;
 
     private MetricNames() {}
 
-    /** The name with {@code _} for each character that MLflow refuses: {@code eval/held-out/pass_1}. */
+    /**
+     * Replaces characters that MLflow rejects with {@code _}, as in {@code eval/held-out/pass_1}, and truncates long
+     * names.
+     */
     static String allowed(String name) {
         String allowed = name.replaceAll("[^\\p{L}\\p{N}_./ -]", "_");
         return allowed.substring(0, Math.min(LONGEST, allowed.length()));

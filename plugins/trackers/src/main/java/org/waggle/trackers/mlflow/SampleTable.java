@@ -15,9 +15,9 @@ final class SampleTable {
     private final ArrayNode rows;
 
     /**
-     * A table that goes on after another.
+     * Creates a table that appends to previously logged rows.
      *
-     * @param before what {@link #toJson} gave, or anything else for none
+     * @param before earlier output of {@link #toJson}; anything else starts an empty table
      */
     SampleTable(String before) {
         rows = rows(before);

@@ -28,8 +28,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TrackedModel;
 
 /**
- * Calls of MLflow's REST interface. What the server refuses is a {@link RunException} of kind INPUT, and isn't worth
- * another try; all else is one of kind RESOURCE.
+ * A client for MLflow's REST API. A rejected request throws a {@link RunException} of kind INPUT and should not be
+ * retried. Transient failures are of kind RESOURCE.
  */
 final class Server {
     static final ObjectMapper JSON = new ObjectMapper();
@@ -45,9 +45,9 @@ final class Server {
     private final HttpClient client;
 
     /**
-     * A server; nothing is sent yet.
+     * Creates a client without contacting the server.
      *
-     * @param address what its calls begin with, without a slash at the end
+     * @param address base URL, without a trailing slash
      * @param headers sent with every request
      * @param tls replaces the JVM's trusted certificates
      */
@@ -64,7 +64,7 @@ final class Server {
         return address;
     }
 
-    /** What a query finds; nothing if the server says that there is no such thing. */
+    /** Sends a GET request; returns empty if the server reports that the resource does not exist. */
     Optional<JsonNode> find(String call, String key, String value) {
         String query = "?%s=%s".formatted(key, URLEncoder.encode(value, StandardCharsets.UTF_8));
         HttpResponse<String> response =
@@ -80,9 +80,9 @@ final class Server {
     }
 
     /**
-     * Gives a run many small things, as many a call as the server takes.
+     * Logs entries to a run in batches of up to {@code mostAtOnce}, the server's limit.
      *
-     * @param kind what they are: {@code metrics} or {@code params}
+     * @param kind {@code metrics} or {@code params}
      */
     void log(String run, String kind, List<ObjectNode> things, int mostAtOnce) {
         for (int from = 0; from < things.size(); from += mostAtOnce) {
@@ -155,7 +155,7 @@ final class Server {
         if (status / 100 == 2) {
             return response.body();
         }
-        // Too late and too often are no refusals.
+        // Timeouts (408) and rate limits (429) are transient.
         boolean isRefused = status / 100 < 5 && status != 408 && status != 429;
         throw new RunException(
                 isRefused ? FailureKind.INPUT : FailureKind.RESOURCE,

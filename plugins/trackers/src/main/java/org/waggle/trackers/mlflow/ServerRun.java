@@ -14,15 +14,14 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.TrackedRun;
 
 /**
- * The run on the server that belongs to a run folder, with what it had when it was opened.
+ * The MLflow run that a run folder logs to, with its state at the time it was opened.
  *
- * @param id the server's name for it
- * @param artifacts where its artifacts lie
- * @param newest last step of each metric
- * @param tags its tags
+ * @param id the MLflow run id
+ * @param artifacts its artifact URI
+ * @param newest last logged step of each metric
  */
 record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<String, String> tags) {
-    /** In the run folder: ids by address and experiment. */
+    /** File in the run folder that stores MLflow run ids by server URL and experiment. */
     static final String FILE = "mlflow.json";
 
     private static final int MOST_PARAMETERS = 100;
@@ -42,7 +41,10 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
      */
     record Target(String experiment, Optional<String> experimentId, Optional<String> runId) {}
 
-    /** The run that the folder remembers if it is still there, else a new one. */
+    /**
+     * Reopens the MLflow run recorded in the folder if it still exists. Otherwise adopts the target's run or creates
+     * one.
+     */
     static ServerRun opened(Server server, Target target, TrackedRun run) {
         ObjectNode ids = run.files().read(FILE).map(ServerRun::parsed).orElseGet(Server.JSON::createObjectNode);
         String key = server.address() + " " + target.experiment();
@@ -84,7 +86,10 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
                         found.path("info").path("lifecycle_stage").asText().equals("active"));
     }
 
-    /** Further run folders, such as the arms of a comparison, become child runs, or their steps would collide. */
+    /**
+     * Adopts an existing MLflow run. Later run folders, such as the arms of a comparison, get child runs so their steps
+     * do not collide.
+     */
     private static JsonNode adopted(Server server, String id, TrackedRun run) {
         JsonNode found = active(server, id)
                 .orElseThrow(() ->

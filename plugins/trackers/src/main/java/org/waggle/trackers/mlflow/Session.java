@@ -15,8 +15,8 @@ import org.waggle.common.spi.TrackerFiles;
 import org.waggle.common.spi.TrackingSession;
 
 /**
- * Sends a run's news to the server. What that has already it isn't sent again: a step that is made again after a resume
- * gives the same numbers.
+ * Logs a run's metrics, samples and model to MLflow. Steps that the server already has are skipped, since a step
+ * repeated after a resume gives the same values.
  */
 final class Session implements TrackingSession {
     private static final int MOST_METRICS = 1000;
@@ -113,7 +113,7 @@ final class Session implements TrackingSession {
         return run.tags().getOrDefault(TABLES, "").contains('"' + TABLE + '"');
     }
 
-    /** A run from MLFLOW_RUN_ID may list tables of its own. */
+    /** Returns the list of logged tables with ours added. A run from MLFLOW_RUN_ID may already have others. */
     private String tables() {
         String listed = run.tags().getOrDefault(TABLES, "[]");
         String entry = "{\"path\": \"%s\", \"type\": \"table\"}".formatted(TABLE);

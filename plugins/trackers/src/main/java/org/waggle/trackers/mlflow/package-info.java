@@ -1,4 +1,4 @@
-/** MLflow's tracking server, by its REST interface. */
+/** Logging to an MLflow tracking server through its REST API. */
 @NullMarked
 package org.waggle.trackers.mlflow;
 

@@ -13,8 +13,8 @@ import org.waggle.common.spi.TrackedStep;
 import org.waggle.common.spi.TrackingSession;
 
 /**
- * One file of events, {@code tensorboard/events.out.tfevents.TIME.waggle}. It follows those of earlier starts, and says
- * from which step on they are void.
+ * Writes one event file, {@code tensorboard/events.out.tfevents.TIME.waggle}. It continues the files of earlier starts,
+ * and invalidates their events from its own first step on.
  */
 final class EventFile implements TrackingSession {
     private final int given;
@@ -23,7 +23,7 @@ final class EventFile implements TrackingSession {
     EventFile(TrackedRun run) {
         given = run.given();
         Instant now = Instant.now();
-        // Files are read in the order of their names, which tell TensorBoard by "tfevents" what they are.
+        // TensorBoard recognizes event files by "tfevents" in the name, and reads them in name order.
         out = run.files()
                 .create("tensorboard/events.out.tfevents.%d.%09d.waggle"
                         .formatted(now.getEpochSecond(), now.getNano()));
@@ -42,7 +42,7 @@ final class EventFile implements TrackingSession {
 
     @Override
     public void steps(List<TrackedStep> steps) {
-        // What was given before is in the files of before.
+        // Earlier steps are already in previous event files.
         write(steps.stream()
                 .filter(step -> step.number() > given)
                 .map(step -> Events.numbers(step.ended(), step.number(), step.numbers()))
@@ -69,7 +69,7 @@ final class EventFile implements TrackingSession {
                 : "%s (%s)".formatted(sample.reward(), sample.channels());
     }
 
-    /** As a block of code: what a policy writes is no Markdown of ours. */
+    /** Indents text as a code block, so that model output is not rendered as Markdown. */
     private static String verbatim(String text) {
         return text.isEmpty() ? "" : text.lines().map(line -> "    " + line).collect(Collectors.joining("\n"));
     }

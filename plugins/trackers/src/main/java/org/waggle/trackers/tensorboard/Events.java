@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** TensorBoard's events, by the numbers of the fields in its {@code event.proto} and {@code summary.proto}. */
+/** Encodes TensorBoard events, using the field numbers in its {@code event.proto} and {@code summary.proto}. */
 final class Events {
     private static final int SUMMARY = 5;
     private static final int VALUE = 1;
@@ -18,13 +18,13 @@ final class Events {
         return event(time, 0).text(3, "brain.Event:2");
     }
 
-    /** From now on, what earlier files have of a step and later ones is void. */
+    /** Returns a session start event, which discards previously logged events at or after {@code step}. */
     static Message restart(Instant time, int step) {
         int started = 1;
         return event(time, step).message(7, new Message().number(1, started));
     }
 
-    /** A curve's next point for each number. */
+    /** Returns an event with one scalar summary per metric. */
     static Message numbers(Instant time, int step, Map<String, Double> numbers) {
         Message summary = new Message();
         numbers.forEach((name, number) ->

@@ -6,9 +6,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A message of protocol buffers, made field by field: a key (number and wire type) and a value. The four kinds of
- * values that events have are a few lines; the library for all of them would have to share its name with those of
- * Spark's users.
+ * A minimal protobuf encoder that appends fields as a key (number and wire type) and a value. Events need only four
+ * wire types, and the protobuf library could conflict with the version on a Spark user's classpath.
  */
 final class Message {
     private static final int VARINT = 0;
@@ -18,7 +17,7 @@ final class Message {
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-    /** A whole number, at least 0. */
+    /** Appends a non-negative integer field. */
     Message number(int field, long value) {
         key(field, VARINT);
         varint(value);
@@ -60,7 +59,7 @@ final class Message {
         varint((long) field << 3 | wireType);
     }
 
-    /** Seven bits a byte, the lowest first; the eighth says that more follow. */
+    /** Writes seven bits per byte, lowest first. The high bit marks that more bytes follow. */
     private void varint(long value) {
         long rest = value;
         for (; rest >= 0x80; rest >>>= 7) {

@@ -8,8 +8,6 @@ import java.util.zip.CRC32C;
 
 /**
  * Frames records as TFRecord does: length (8 bytes), its checksum (4), the record, its checksum (4), all little-endian.
- *
- * @param out where they go
  */
 record Records(OutputStream out) {
     private static final int MASK = 0xa282ead8;
@@ -22,7 +20,9 @@ record Records(OutputStream out) {
         out.write(checksum(record));
     }
 
-    /** CRC-32C, rotated and shifted, as that of data which holds checksums itself says little. */
+    /**
+     * Returns the masked CRC-32C (rotated, plus a constant), because a plain CRC is weak on data that contains CRCs.
+     */
     private static byte[] checksum(byte[] data) {
         CRC32C crc = new CRC32C();
         crc.update(data);

@@ -5,7 +5,10 @@ import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
 
-/** Files for TensorBoard in the folder of the run: a new one for each start, as not every store can append. */
+/**
+ * Writes TensorBoard event files to the run folder. Each start creates a new file, since not every file system supports
+ * appends.
+ */
 @Doc("Writes TensorBoard event files into the run folder: all metrics, some samples and the recipe.")
 public record TensorBoard() implements Tracker {
     @Override
