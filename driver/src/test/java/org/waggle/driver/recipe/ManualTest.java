@@ -51,9 +51,7 @@ class ManualTest {
         Pattern pattern = Pattern.compile("(?i)\\b" + phrase.replace(" ", "\\s+") + "\\b");
         List<String> found = new ArrayList<>();
         for (Path page : pages()) {
-            if (!page.startsWith(ROOT.resolve("docs/decisions"))) {
-                pattern.matcher(Files.readString(page)).results().forEach(hit -> found.add(page + ": " + hit.group()));
-            }
+            pattern.matcher(Files.readString(page)).results().forEach(hit -> found.add(page + ": " + hit.group()));
         }
 
         assertThat(found).as("write \"%s\" instead", standardTerm).isEmpty();
