@@ -39,9 +39,11 @@ public record Shaped(
     private static Scores of(Scores scores, Shaping shaping, Group group) {
         double[] values = scores.values().clone();
         for (int i = 0; i < values.length; i++) {
-            values[i] = shaping.of(values[i], group.completions().get(i).sampledLength());
+            if (scores.applies(i)) {
+                values[i] = shaping.of(values[i], group.completions().get(i).sampledLength());
+            }
         }
-        return new Scores(values, scores.steps());
+        return new Scores(values, scores.steps(), scores.remarks());
     }
 
     @Override

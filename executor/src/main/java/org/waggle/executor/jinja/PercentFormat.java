@@ -38,7 +38,7 @@ final class PercentFormat {
         String precision = place.group(3) == null ? "" : place.group(3);
         if (kind.equals("s") || kind.equals("r")) {
             String text = kind.equals("s") ? PythonText.str(value) : PythonText.repr(value);
-            return format("%" + width.replace("0", "") + precision + "s", text);
+            return format("%" + place.group(1).replace("0", "") + place.group(2) + precision + "s", text);
         }
         if (!Truth.isNumber(value)) {
             throw TemplateFailure.of("%%%s needs a number, not %s", kind, PythonText.type(value));

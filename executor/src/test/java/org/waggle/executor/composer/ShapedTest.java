@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
 import org.waggle.executor.composer.Shaping.Divisor;
@@ -32,6 +33,18 @@ class ShapedTest {
     @Test
     void scoresAreDividedByLength() {
         assertThat(shaped(new Shaping(Divisor.TOKENS, 1, 0, -100, 100))).containsExactly(-6, 3, 120);
+    }
+
+    @Test
+    void aRewardThatDoesNotApplyIsNotShifted() {
+        Scores scores = new Scores(new double[2], new double[2][0], List.of(Remark.NONE, Remark.NOT_APPLICABLE));
+        Shaped shaped = new Shaped(Map.of("judge", new Shaping(Divisor.ONE, 1, 2, 0, 5)), SUM);
+
+        assertThat(shaped.compose(
+                        Examples.group(Examples.PROBLEM, "a", "b"),
+                        new TreeMap<>(Map.of("judge", scores)),
+                        Examples.CONTEXT))
+                .containsExactly(2, 0);
     }
 
     @Test

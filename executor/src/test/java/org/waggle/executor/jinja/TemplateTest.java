@@ -52,6 +52,11 @@ class TemplateTest {
                 .isEqualTo(row.get("text").textValue());
     }
 
+    @Test
+    void aStringsWidthMayContainAZero() {
+        assertThat(rendered("{{ '%10s|%03s' % ('a', 'b') }}")).isEqualTo("         a|  b");
+    }
+
     @ParameterizedTest
     @MethodSource("chats")
     void templatesInTheMannerOfPublishedOnesGiveWhatJinjaGives(JsonNode row) {
