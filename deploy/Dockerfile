@@ -1,7 +1,7 @@
 # One image for driver and executors: Spark, Java, Python, the application jar, libtorch, DuckDB; user 185, root file system read-only at run time.
 #   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:0.1.0 .
 # To add packages for Python rewards: --build-arg PIP_PACKAGES='numpy math-verify==0.8.0'.
-# For Spark 3.5: docs/platforms.md. For GPUs: docs/gpu.md.
+# For Spark 3.5: docs/deploy/platforms.md. For GPUs: docs/deploy/gpu.md.
 # A base without a JDK, where there is no registry, or none of its compilers is wanted: deploy/base.sh.
 ARG BASE=apache/spark:4.1.1-scala2.13-java17-python3-ubuntu
 

@@ -210,7 +210,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only what needs a GPU, with PYTORCH_LIBRARY_PATH as docs/gpu.md says: mvn verify -Pgpu -->
+    <!-- Only what needs a GPU, with PYTORCH_LIBRARY_PATH as docs/deploy/gpu.md says: mvn verify -Pgpu -->
     <profile>
       <id>gpu</id>
       <build>

@@ -4,7 +4,7 @@
 #
 #   ./waggle train recipes/swarm-join.yaml --run runs/join-1 --set seed=1 --set exchange.path=hdfs://namenode/swarms
 #
-# The receiver validates external groups and scores them with its own rewards; see docs/swarm.md.
+# The receiver validates external groups and scores them with its own rewards; see docs/guides/swarm.md.
 models: {policy: {type: random-llama, alphabet: "0123456789+-/_>=", max-positions: 32}}
 task:
   type: reasoning-gym

@@ -1,4 +1,4 @@
-"""Records what a GPU is to do as a CUDA graph, which is then launched at once: operators of an extension (docs/gpu.md).
+"""Records what a GPU is to do as a CUDA graph, which is then launched at once: operators of an extension (docs/deploy/gpu.md).
 
 without_recording.py takes the place of this file where it isn't loaded.
 """

@@ -52,7 +52,7 @@ FIELDS = (
         " vllm_server_timeout vllm_group_port vllm_gpu_memory_utilization vllm_max_model_length vllm_tensor_parallel_size"
         " vllm_device cache_implementation use_transformers_continuous_batching transformers_continuous_batching_config"
         " use_transformers_paged",
-        "the executors generate; for [vLLM servers](vllm.md), set `rollouts` in `recipe_settings`",
+        "the executors generate; for [vLLM servers](../deploy/vllm.md), set `rollouts` in `recipe_settings`",
     ),
     without_effect(
         "vllm_importance_sampling_correction vllm_importance_sampling_mode vllm_importance_sampling_clip_max"

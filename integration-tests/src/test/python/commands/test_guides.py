@@ -8,12 +8,12 @@ from support.cli import LAUNCHER, ROOT, SPARK, from_jsonl, run, shared_jvm
 
 
 def first_block(page: str, language: str) -> str:
-    return re.search(rf"```{language}\n(.*?)```", (ROOT / "docs" / page).read_text(encoding="utf-8"), re.DOTALL)[1]
+    return re.search(rf"```{language}\n(.*?)```", (ROOT / "docs/guides" / page).read_text(encoding="utf-8"), re.DOTALL)[1]
 
 
 def test_training_exporting_and_querying_a_run(tmp_path):
     (tmp_path / "my.yaml").write_text(first_block("training.md", "yaml"))
-    lines = [line for page in ("training.md", "runs.md", "samples.md") for line in first_block(page, "bash").splitlines()]
+    lines = [line for page in ("training.md", "runs.md", "rollouts.md") for line in first_block(page, "bash").splitlines()]
 
     with shared_jvm(tmp_path) as waggle:
         outputs = {words[1]: waggle(*words[1:]) for words in (shlex.split(line, comments=True) for line in lines)}

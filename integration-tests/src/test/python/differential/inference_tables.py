@@ -84,7 +84,7 @@ TRL_LAYOUTS: dict[str, Callable[[Draft], Case]] = {
     "tools": _with_tools,
     "implicit-prompt": lambda d: Case(_pair(d), d.chat, d.reply),
 }
-# Formats that TRL leaves to the user, as docs/data.md defines them.
+# Formats that TRL leaves to the user, as docs/guides/datasets.md defines them.
 TEXT_LAYOUTS: dict[str, Callable[[Draft], Case]] = {
     "alpaca": lambda d: Case(
         {"instruction": d.question, "input": d.system and f"{d.system}!", "output": d.reply},

@@ -1,4 +1,4 @@
-"""Runs the commands and the recipe of docs/diffusion.md, with few steps."""
+"""Runs the commands and the recipe of docs/guides/diffusion.md, with few steps."""
 
 import re
 import shlex
@@ -10,7 +10,7 @@ from diffusion.reference import load
 from support.cli import ROOT, SPARK, from_jsonl
 from support.published import CIFAR10, download
 
-GUIDE = (ROOT / "docs/diffusion.md").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs/guides/diffusion.md").read_text(encoding="utf-8")
 QUICK_START, STEERING = re.findall(r"```bash\n(.*?)```", GUIDE.replace("\\\n", ""), re.DOTALL)
 SHORT = ["phases.pretraining.steps=2", "phases.flow-grpo.steps=1", "phases.flow-grpo.problems=1", "evaluators={}"]
 

@@ -16,7 +16,8 @@ def test_the_walkthrough_wins_and_a_model_trains_on_the_game(waggle, tmp_path):
     options.seeds, options.nb_rooms, options.nb_objects, options.quest_length = 1, 2, 3, 3
     options.path = str(tmp_path / "game.z8")
     file, game = textworld.make(options)
-    blocks = re.findall(r"```python\n(.*?)```", (ROOT / "docs/agents/python.md").read_text(encoding="utf-8"), re.DOTALL)
+    guide = (ROOT / "docs/guides/agents/environments.md").read_text(encoding="utf-8")
+    blocks = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
     (code,) = [block for block in blocks if "textworld" in block]
     (tmp_path / "game.py").write_text(code.replace("/shared/game.z8", file))
     keys = {

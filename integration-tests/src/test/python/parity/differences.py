@@ -1,4 +1,4 @@
-"""Each function makes one narrow change to TRL's side of a comparison, for an entry of docs/differences.md."""
+"""Each function makes one narrow change to TRL's side of a comparison, for an entry of docs/reference/differences.md."""
 
 from transformers import PreTrainedModel, PreTrainedTokenizerBase
 

@@ -84,7 +84,7 @@ def test_greedy_vas_follows_the_values_of_whole_forward_passes(waggle, tmp_path)
 
 @pytest.mark.usefixtures("smollm2", "sst2")
 def test_the_guides_commands(waggle):
-    commands = re.findall(r"```bash\n\./waggle (.*?)```", (ROOT / "docs/search.md").read_text(), re.DOTALL)
+    commands = re.findall(r"```bash\n\./waggle (.*?)```", (ROOT / "docs/guides/search.md").read_text(), re.DOTALL)
     steered, label = (waggle(*shlex.split(command.replace("\\\n", ""))) for command in commands)
     classifier = pipeline("text-classification", "distilbert/distilbert-base-uncased-finetuned-sst-2-english")
 

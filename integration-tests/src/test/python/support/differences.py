@@ -1,4 +1,4 @@
-"""Ties a test's allowance for a difference from another library to its entry in docs/differences.md."""
+"""Ties a test's allowance for a difference from another library to its entry in docs/reference/differences.md."""
 
 import re
 from collections.abc import Iterator
@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager, contextmanager
 
 from support.cli import ROOT
 
-PAGE = ROOT / "docs" / "differences.md"
+PAGE = ROOT / "docs/reference/differences.md"
 LISTED = frozenset(re.findall(r"(?m)^\| `([a-z0-9-]+)` \|", PAGE.read_text(encoding="utf-8")))
 
 

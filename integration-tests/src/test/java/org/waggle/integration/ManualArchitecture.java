@@ -19,7 +19,7 @@ import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
- * The architecture that {@code docs/models.md} adds, built from that page's code.
+ * The architecture that {@code docs/guides/models.md} adds, built from that page's code.
  *
  * @param jar the plugin
  * @param model a random GPT-NeoX that transformers saved, with the tokenizer of {@code tiny.yaml}
@@ -75,7 +75,7 @@ record ManualArchitecture(String jar, String model) {
 
     private static byte[] inManual(String pattern) throws IOException {
         Matcher found = Pattern.compile("(?s)## Adding an architecture.*?" + pattern)
-                .matcher(Files.readString(Path.of("../docs/models.md")));
+                .matcher(Files.readString(Path.of("../docs/guides/models.md")));
         assertThat(found.find()).as(pattern).isTrue();
         return found.group(1).getBytes(UTF_8);
     }

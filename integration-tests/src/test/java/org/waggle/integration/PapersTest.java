@@ -18,7 +18,7 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
 /**
- * Checks the papers of all plugins. Fails when docs/papers.md is stale; with {@code -Dwaggle.docs.write=true} it writes
+ * Checks the papers of all plugins. Fails when docs/reference/papers.md is stale; with {@code -Dwaggle.docs.write=true} it writes
  * the file first. ManualTest checks the page's links.
  */
 class PapersTest {
@@ -29,7 +29,7 @@ class PapersTest {
 
     @Test
     void thePageHasARowForEachPaper() throws IOException {
-        Path page = ROOT.resolve("docs/papers.md");
+        Path page = ROOT.resolve("docs/reference/papers.md");
         if (Boolean.getBoolean("waggle.docs.write")) {
             Files.writeString(page, PaperReference.markdown(PAPERS));
         }

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.toList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Generates the page {@code docs/papers.md}. */
+/** Generates the page {@code docs/reference/papers.md}. */
 public final class PaperReference {
     private static final String INTRODUCTION = """
         # Papers
@@ -15,7 +15,7 @@ public final class PaperReference {
 
         Each row gives a paper's names in Waggle, the deviations from the paper, a command and the measured outcome.
         `./waggle methods NAME` prints the same, with all keys. To pick one, see
-        [which method to try first](choosing.md).
+        [which method to try first](../guides/methods/choosing.md).
 
         Most measurements train tiny models on synthetic tasks. They show that a method works, or fails, at that scale, and
         neither confirm nor refute a paper's results on large models.
@@ -48,6 +48,6 @@ public final class PaperReference {
                 "[%s](https://arxiv.org/abs/%s). %s".formatted(paper.title(), paper.arxiv(), paper.summary()),
                 paper.deviations(),
                 Markdown.codeList(paper.command().lines().toList()),
-                paper.outcome() + (paper.results().isEmpty() ? "" : " [Results](%s)".formatted(paper.results())));
+                paper.outcome() + (paper.results().isEmpty() ? "" : " [Results](../%s)".formatted(paper.results())));
     }
 }

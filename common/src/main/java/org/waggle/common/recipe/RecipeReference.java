@@ -21,10 +21,9 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Job;
 
-/** Generates the Markdown reference of all recipe keys: {@code docs/recipe.md} and {@code docs/reference/}. */
+/** Generates the Markdown reference of all recipe keys in {@code docs/reference/}. */
 public final class RecipeReference {
     private static final String INDEX = "recipe.md";
-    private static final String FOLDER = "reference/";
 
     private final RecipeSchema schema;
     private final Map<Class<?>, ReferencePage> pageByType = new LinkedHashMap<>();
@@ -35,7 +34,7 @@ public final class RecipeReference {
     }
 
     /**
-     * Returns the text of each page by its path relative to {@code docs/}.
+     * Returns the text of each page by its file name.
      *
      * @throws IllegalStateException if a component or a key has no {@link Doc}
      */
@@ -44,7 +43,7 @@ public final class RecipeReference {
     }
 
     private SortedMap<String, String> generate() {
-        String topLevel = table(Recipe.class, ReferencePage.SECTIONS, FOLDER);
+        String topLevel = table(Recipe.class, ReferencePage.SECTIONS);
         if (!schema.components(Job.class).isEmpty()) {
             assignPage(Job.class, ReferencePage.JOBS);
         }
@@ -53,8 +52,8 @@ public final class RecipeReference {
             Class<?> type = pending.remove();
             ReferencePage page = Objects.requireNonNull(pageByType.get(type));
             String body = type.isRecord() ? description(type, page) : components(type, page);
-            pages.putIfAbsent(FOLDER + page.file(), page.header());
-            pages.merge(FOLDER + page.file(), "\n## %s\n\n%s".formatted(title(type), body), String::concat);
+            pages.putIfAbsent(page.file(), page.header());
+            pages.merge(page.file(), "\n## %s\n\n%s".formatted(title(type), body), String::concat);
         }
         pages.put(INDEX, introduction() + "\n## Top-level keys\n\n" + topLevel + "\n## Index\n\n" + index());
         return pages;
@@ -64,7 +63,7 @@ public final class RecipeReference {
         return pageByType.values().stream()
                 .distinct()
                 .sorted()
-                .map(page -> "| [%s](%s) | %s |\n".formatted(page.title(), FOLDER + page.file(), page.summary()))
+                .map(page -> "| [%s](%s) | %s |\n".formatted(page.title(), page.file(), page.summary()))
                 .collect(joining("", "| Page | Contents |\n|---|---|\n", ""));
     }
 
@@ -91,25 +90,25 @@ public final class RecipeReference {
     private String description(Class<?> record, ReferencePage page) {
         Doc doc = record.getAnnotation(Doc.class);
         String summary = Markdown.paragraph(required(doc == null ? "" : doc.value(), record.getName()));
-        return RecipeSchema.keys(record).isEmpty() ? summary : summary + "\n" + table(record, page, "");
+        return RecipeSchema.keys(record).isEmpty() ? summary : summary + "\n" + table(record, page);
     }
 
-    private String table(Class<?> record, ReferencePage page, String linkPrefix) {
+    private String table(Class<?> record, ReferencePage page) {
         StringBuilder text = new StringBuilder("| Key | Type | Default | Description |\n|---|---|---|---|\n");
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
             String doc = required(key.doc(), record.getName() + "." + key.name());
-            String type = typeName(key.component().getGenericType(), page, linkPrefix);
+            String type = typeName(key.component().getGenericType(), page);
             text.append(
                     "| `%s` | %s | %s | %s |\n".formatted(key.name(), type, key.unlessSaid(), doc.replace("|", "\\|")));
         }
         return text.toString();
     }
 
-    private String typeName(Type type, ReferencePage page, String linkPrefix) {
+    private String typeName(Type type, ReferencePage page) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             return (generic.getRawType() == List.class ? "list of " : "map of ")
-                    + typeName(arguments[arguments.length - 1], page, linkPrefix);
+                    + typeName(arguments[arguments.length - 1], page);
         }
         Class<?> raw = (Class<?>) type;
         if (raw == ObjectNode.class) {
@@ -117,7 +116,7 @@ public final class RecipeReference {
         }
         if (raw.isRecord() || raw.isInterface()) {
             return "[%s](%s#%s)"
-                    .formatted(title(raw), linkPrefix + assignPage(raw, page).file(), Names.ofAxis(raw));
+                    .formatted(title(raw), assignPage(raw, page).file(), Names.ofAxis(raw));
         }
         if (raw.isEnum()) {
             return Markdown.codeList(ScalarReader.words(raw));

@@ -16,7 +16,7 @@ class RecipeReferenceTest {
 
     @Test
     void explainsEveryKeyOfTheFile() {
-        assertThat(pages.get("recipe.md")).contains("| [Advantages](reference/advantages.md) |", """
+        assertThat(pages.get("recipe.md")).contains("| [Advantages](advantages.md) |", """
 
                         ## Top-level keys
 
@@ -25,14 +25,14 @@ class RecipeReferenceTest {
                         | `name` | string |  | Run name. The output folder is runs/NAME unless --run is set. \
                         Defaults to the file name, numbered (NAME-2) if that run exists. |
                         | `seed` | integer | `1` | Random seed. The same seed reproduces the run. |
-                        | `models` | map of [model](reference/models.md#model) |  | \
+                        | `models` | map of [model](models.md#model) |  | \
                         Models by name. Each phase trains one of them. |
                         """);
     }
 
     @Test
     void explainsEveryComponentOfAnAxisWithItsKeys() {
-        assertThat(pages.get("reference/advantages.md")).contains("""
+        assertThat(pages.get("advantages.md")).contains("""
 
                         ## advantage
 
@@ -65,7 +65,7 @@ class RecipeReferenceTest {
 
     @Test
     void aNestedTypeJoinsThePageThatUsesIt() {
-        assertThat(pages.get("reference/models.md")).contains("[adapter](models.md#adapter)", "\n## adapter\n");
+        assertThat(pages.get("models.md")).contains("[adapter](models.md#adapter)", "\n## adapter\n");
     }
 
     @Test

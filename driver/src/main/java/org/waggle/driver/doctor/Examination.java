@@ -35,7 +35,7 @@ interface Examination {
 
     /** The remedy for a machine whose GPU libtorch cannot use. */
     String LIBTORCH = CudaErrors.INSTALL
-            + "; export PYTORCH_LIBRARY_PATH=$(python3 -c 'import torch; print(torch.__path__[0])')/lib; see docs/gpu.md";
+            + "; export PYTORCH_LIBRARY_PATH=$(python3 -c 'import torch; print(torch.__path__[0])')/lib; see docs/deploy/gpu.md";
 
     /** Runs the check and returns its findings. */
     List<Finding> findings(Cluster cluster);

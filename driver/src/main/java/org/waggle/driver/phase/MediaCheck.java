@@ -73,7 +73,7 @@ public record MediaCheck(Recipe recipe, String mediaType) {
 
     /** Returns the message for a key or an option whose value does not work with a model's outputs. */
     public static String unsupported(String key, String mediaType) {
-        return "Invalid %s: it does not work with a model that generates %s (docs/diffusion.md lists what does for images)"
+        return "Invalid %s: it does not work with a model that generates %s (docs/guides/diffusion.md lists what does for images)"
                 .formatted(key, mediaType.equals(Attachment.TEXT) ? "text" : mediaType);
     }
 

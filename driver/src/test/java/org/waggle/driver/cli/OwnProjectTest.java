@@ -14,11 +14,11 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The project that {@code docs/rewards.md} tells users to copy. */
+/** The project that {@code docs/guides/rewards.md} tells users to copy. */
 class OwnProjectTest {
     private static String inManual(String pattern) throws IOException {
         return Pattern.compile(pattern, Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/rewards.md")))
+                .matcher(Files.readString(Path.of("../docs/guides/rewards.md")))
                 .results()
                 .map(MatchResult::group)
                 .findFirst()

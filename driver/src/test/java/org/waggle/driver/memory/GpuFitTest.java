@@ -133,8 +133,8 @@ class GpuFitTest {
                 table.append(row(model, "LoRA", LORA)).append(row(model, "QLoRA", LORA, NF4));
             }
         }
-        assertThat(Files.readString(Path.of("../docs/gpu.md")))
-                .withFailMessage("docs/gpu.md must have these rows:%n%s", table)
+        assertThat(Files.readString(Path.of("../docs/deploy/gpu.md")))
+                .withFailMessage("docs/deploy/gpu.md must have these rows:%n%s", table)
                 .contains(table);
     }
 

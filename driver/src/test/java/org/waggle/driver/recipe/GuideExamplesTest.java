@@ -20,6 +20,7 @@ import org.waggle.common.recipe.Surroundings;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
 class GuideExamplesTest {
+    private static final Path GUIDES = Path.of("..", "docs", "guides");
     private static final Pattern YAML_BLOCK = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     private final RecipeReader reader = new RecipeReader(ShippedRecipe.REGISTRY, new ExampleEnvironment());
@@ -54,8 +55,8 @@ class GuideExamplesTest {
     }
 
     static List<Path> guides() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("..", "docs", "methods"))) {
-            return files.filter(file -> !file.endsWith("README.md")).sorted().toList();
+        try (Stream<Path> files = Files.list(GUIDES.resolve("methods"))) {
+            return Stream.concat(files, Stream.of(GUIDES.resolve("agents/methods.md"))).filter(file -> !file.endsWith("README.md") && !file.endsWith("choosing.md")).sorted().toList();
         }
     }
 

@@ -21,14 +21,14 @@ class GuideRecipesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "training",
-                "data",
-                "chats",
-                "rewards",
-                "samples",
-                "scheduled-runs",
-                "vllm",
-                "methods/self-improvement"
+                "guides/training",
+                "guides/datasets",
+                "guides/chat-templates",
+                "guides/rewards",
+                "guides/rollouts",
+                "deploy/scheduled-runs",
+                "deploy/vllm",
+                "guides/methods/self-improvement"
             })
     void yamlExamplesAreValid(String page) throws IOException {
         assertThat(find("(?s)```yaml\n((?:models|task|rewards|phases|evaluators|scheduled):.*?)```", page + ".md"))
@@ -40,7 +40,7 @@ class GuideRecipesTest {
     void eachEquivalentOfATrlSettingChangesThePhase() throws IOException {
         Recipe defaults = read("phases: [grpo]");
 
-        assertThat(find("`((?:objective|advantage|correction|selector): [^`]+)`", "trl-and-verl.md"))
+        assertThat(find("`((?:objective|advantage|correction|selector): [^`]+)`", "guides/trl-and-verl.md"))
                 .isNotEmpty()
                 .allSatisfy(setting -> assertThat(
                                 read("phases: [{type: grpo, " + setting + "}]").phases())

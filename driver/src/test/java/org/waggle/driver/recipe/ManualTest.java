@@ -93,13 +93,14 @@ class ManualTest {
 
     @Test
     void theIndexListsEveryGuide() throws IOException {
-        Path index = ROOT.resolve("docs/README.md");
+        Path docs = ROOT.resolve("docs");
+        List<Path> folders = List.of(docs.resolve("guides"), docs.resolve("deploy"));
         List<String> guides = pages().stream()
-                .filter(page -> ROOT.resolve("docs").equals(page.getParent()) && !page.equals(index))
-                .map(page -> page.getFileName().toString())
+                .filter(page -> folders.contains(page.getParent()))
+                .map(page -> docs.relativize(page).toString())
                 .toList();
 
-        assertThat(guides).isNotEmpty().isSubsetOf(find(LOCAL_LINK, index));
+        assertThat(guides).isNotEmpty().isSubsetOf(find(LOCAL_LINK, docs.resolve("README.md")));
     }
 
     private static List<Path> pages() throws IOException {

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.MethodReference;
 import org.waggle.common.recipe.Recipe;
 
-/** Fails when docs/methods.md is stale; with {@code -Dwaggle.docs.write=true} it writes the file first. */
+/** Fails when docs/reference/methods.md is stale; with {@code -Dwaggle.docs.write=true} it writes the file first. */
 class MethodReferenceTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "methods.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "methods.md");
 
     /** Required keys of the methods that train an LLM judge. */
     private static final String JUDGED =

@@ -12,7 +12,7 @@ public enum DecodingForm {
     FIXED,
     /**
      * Like {@link #FIXED}, but each step replays a CUDA graph, and attention reads only the filled positions of each
-     * sequence. Needs a libtorch extension (docs/gpu.md).
+     * sequence. Needs a libtorch extension (docs/deploy/gpu.md).
      */
     RECORDED
 }

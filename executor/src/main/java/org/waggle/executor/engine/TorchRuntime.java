@@ -197,7 +197,7 @@ final class TorchRuntime {
                 LoggerFactory.getLogger(TorchRuntime.class)
                         .warn(
                                 "CUDA graphs are disabled: {} lacks this version's operators (rebuild the extension;"
-                                        + " see docs/gpu.md)",
+                                        + " see docs/deploy/gpu.md)",
                                 EXTENSION);
             }
         }

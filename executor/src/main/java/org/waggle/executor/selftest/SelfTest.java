@@ -87,6 +87,6 @@ public record SelfTest(String summary, String remedy) implements Serializable {
         return (precision == Precision.FLOAT32
                         ? "do not train on this device"
                         : "set engine.precision: float32 if that passes")
-                + "; see docs/gpu.md#checking-a-gpu";
+                + "; see docs/deploy/gpu.md#checking-a-gpu";
     }
 }

@@ -94,7 +94,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
             + " (ground truth), completion, label (correctness, or a list per step), chosen, rejected,"
             + " chosen_probability (a soft label) and chosen_margin (for the Bradley-Terry loss)."
             + " prompt_context, prompt_input, prompt_choices, prompt_history,"
-            + " chat and chat_template_kwargs extend the prompt (see docs/data.md); other names are passed to the"
+            + " chat and chat_template_kwargs extend the prompt (see docs/guides/datasets.md); other names are passed to the"
             + " rewards. Nested fields use dots, as in reward_model.ground_truth. Pairs with an implicit prompt"
             + " need no prompt column. The role text alone names documents for language modeling.";
 

@@ -26,7 +26,7 @@ class SupportedModelsTest {
 
     @Test
     void theManualListsExactlyTheBuiltInArchitectures() throws IOException {
-        List<String> listed = Files.readAllLines(Path.of("../docs/models.md")).stream()
+        List<String> listed = Files.readAllLines(Path.of("../docs/guides/models.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Family | `model_type` |"))
                 .skip(1)
                 .takeWhile(line -> line.startsWith("|"))

@@ -116,7 +116,7 @@ public final class Denoising {
         for (Sampler.WeightedReward channel : rollout.rewards()) {
             if (!(channel.reward() instanceof DifferentiableReward reward)) {
                 throw RunException.input(
-                        "Invalid rewards.%s: it has no gradient (the sampler needs one; docs/diffusion.md lists such"
+                        "Invalid rewards.%s: it has no gradient (the sampler needs one; docs/guides/diffusion.md lists such"
                                 + " rewards)",
                         channel.name());
             }

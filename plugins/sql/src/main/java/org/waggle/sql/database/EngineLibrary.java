@@ -24,7 +24,7 @@ public enum EngineLibrary implements NativeDependency {
             } catch (ClassNotFoundException e) {
                 throw new RunException(
                         FailureKind.RESOURCE,
-                        "Cannot load DuckDB: its driver is missing (add duckdb_jdbc.jar to --jars; see docs/agents/sql.md)",
+                        "Cannot load DuckDB: its driver is missing (add duckdb_jdbc.jar to --jars; see docs/guides/agents/text-to-sql.md)",
                         e);
             } catch (LinkageError e) {
                 throw unloadable("DuckDB", e);
