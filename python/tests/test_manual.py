@@ -42,8 +42,8 @@ def test_the_migration_guide_trains_on_a_verl_dataset_and_reward(spark, tmp_path
         "reward_model struct<ground_truth: string>, extra_info struct<index: int>",
     )
     names = {"__name__": "__main__", "waggle": waggle, "dataset": dataset, "compute_score": compute_score}
-    exec(example("docs/guides/trl-and-verl.md", "compute_score"), names)
-    exec(shortened(example("docs/guides/trl-and-verl.md", "waggle.Grpo"), tmp_path), names)
+    exec(example("docs/guides/trl.md", "compute_score"), names)
+    exec(shortened(example("docs/guides/trl.md", "waggle.Grpo"), tmp_path), names)
 
     assert {row.reward - len(row.completion) for row in names["model"].rollouts.collect()} == {5}
 
@@ -55,13 +55,15 @@ def test_the_agents_guide_trains_with_a_tool(spark, tmp_path, capsys):
     assert names["agent"].turns.where("turn = 1").count() == 2 * 2 * 8
     assert "prediction_episode" in capsys.readouterr().out
 
-    exec(shortened(example("docs/guides/agents/README.md", "waggle.Sft"), tmp_path).replace(" max_completion_length=8,", ""), names)
+    exec(
+        shortened(example("docs/guides/agents/README.md", "waggle.Sft"), tmp_path).replace(" max_completion_length=8,", ""), names
+    )
     assert [row.loss > 0 for row in names["warm"].metrics.collect()] == [True, True]
 
 
 def test_the_trl_guide_trains_an_adapter(spark, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    code = example("docs/guides/trl.md", "GRPOTrainer").replace("HuggingFaceTB/SmolLM2-135M-Instruct", str(TINY_MODEL))
+    code = example("docs/guides/trl.md", "waggle.trl").replace("HuggingFaceTB/SmolLM2-135M-Instruct", str(TINY_MODEL))
     names = {"__name__": "__main__"}
     exec(code.replace("range(20)", "range(2)"), names)
 

@@ -10,7 +10,7 @@ import psutil
 
 from support.cli import LAUNCHER, ROOT, run
 
-GUIDE = (ROOT / "docs/guides/agents/servers.md").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs/guides/agents/environments.md").read_text(encoding="utf-8")
 
 
 def block(section: str, language: str) -> str:

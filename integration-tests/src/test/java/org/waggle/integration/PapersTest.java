@@ -18,8 +18,8 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
 /**
- * Checks the papers of all plugins. Fails when docs/reference/papers.md is stale; with {@code -Dwaggle.docs.write=true} it writes
- * the file first. ManualTest checks the page's links.
+ * Checks the papers of all plugins. Fails when docs/reference/papers.md is stale; with {@code -Dwaggle.docs.write=true}
+ * it writes the file first. ManualTest checks the page's links.
  */
 class PapersTest {
     private static final Path ROOT = Path.of("..");

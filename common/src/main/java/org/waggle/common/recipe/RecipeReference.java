@@ -115,8 +115,7 @@ public final class RecipeReference {
             return "map";
         }
         if (raw.isRecord() || raw.isInterface()) {
-            return "[%s](%s#%s)"
-                    .formatted(title(raw), assignPage(raw, page).file(), Names.ofAxis(raw));
+            return "[%s](%s#%s)".formatted(title(raw), assignPage(raw, page).file(), Names.ofAxis(raw));
         }
         if (raw.isEnum()) {
             return Markdown.codeList(ScalarReader.words(raw));

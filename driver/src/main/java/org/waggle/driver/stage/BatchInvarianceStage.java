@@ -27,7 +27,9 @@ public final class BatchInvarianceStage {
         return told(tried(shape, adapter, engine), engine);
     }
 
-    /** As {@link #here}, on an executor. Skipped on GPUs, where sampling is never batch-invariant (docs/deploy/gpu.md). */
+    /**
+     * As {@link #here}, on an executor. Skipped on GPUs, where sampling is never batch-invariant (docs/deploy/gpu.md).
+     */
     public static String onExecutor(RunContext context) {
         context.describe("sampling self-test");
         ModelShape shape = context.specs().get(0).shape();

@@ -40,7 +40,7 @@ class GuideRecipesTest {
     void eachEquivalentOfATrlSettingChangesThePhase() throws IOException {
         Recipe defaults = read("phases: [grpo]");
 
-        assertThat(find("`((?:objective|advantage|correction|selector): [^`]+)`", "guides/trl-and-verl.md"))
+        assertThat(find("`((?:objective|advantage|correction|selector): [^`]+)`", "guides/trl.md"))
                 .isNotEmpty()
                 .allSatisfy(setting -> assertThat(
                                 read("phases: [{type: grpo, " + setting + "}]").phases())

@@ -62,7 +62,7 @@ class JavaEnvironmentTest {
     }
 
     private static void compileExample(Path folder) throws IOException {
-        String guide = Files.readString(Path.of("../docs/guides/agents/java.md"));
+        String guide = Files.readString(Path.of("../docs/guides/agents/environments.md"));
         Path source = Files.writeString(
                 folder.resolve("Guess.java"), guide.split("```java")[1].split("```")[0]);
 
