@@ -2,9 +2,9 @@ package org.waggle.common.recipe;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
-import org.waggle.common.spi.Reward;
 
 /**
  * Where a run generates besides its rollouts. An offloaded base would be uploaded again for every token, so with
@@ -41,7 +41,7 @@ public record Generation(Recipe recipe) {
                             .formatted(samples(recipe.phases()) ? "" : ", or evaluators: {}"));
         }
         Resources.of(recipe, Resource.Kind.MODEL).stream()
-                .filter(model -> model.owner() instanceof Reward reward && reward.generatesLocally())
+                .filter(model -> model.owner() instanceof GeneratingReward reward && reward.generatesLocally())
                 .forEach(model -> found.add(
                         "Invalid %s: %s (executors do not generate with engine.offload: base: serve the judge, and set its server key)"
                                 .formatted(model.key(), model.value())));

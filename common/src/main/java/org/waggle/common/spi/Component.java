@@ -10,6 +10,9 @@ import java.io.Serializable;
  * {@link org.waggle.common.failure.Check}. It is sent to executors by Java serialization, so it holds settings and
  * never open resources. Its methods are pure functions: randomness comes from the {@link org.waggle.common.data.Seed}
  * that it is passed, usually in a {@link StepContext}.
+ *
+ * <p>Released extension points gain no methods. An optional ability is a mix-in interface that a component also
+ * implements, such as {@link SetupCheck}.
  */
 public interface Component extends Serializable {
     /**

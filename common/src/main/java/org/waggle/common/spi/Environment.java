@@ -34,11 +34,6 @@ public interface Environment extends Component {
         return true;
     }
 
-    /** Returns true if its actions run on a server, which {@code waggle check} then calls only on request. */
-    default boolean actsOnServer() {
-        return false;
-    }
-
     /** Returns true if it may read any column of a dataset, so that rows keep them all, with their types. */
     default boolean takesSourceColumns() {
         return false;

@@ -107,9 +107,4 @@ public interface Reward extends Component {
     default boolean supports(String mediaType) {
         return mediaType.equals(Attachment.TEXT);
     }
-
-    /** Returns whether it generates text on the executors, with a model that it declares as a {@link Resource}. */
-    default boolean generatesLocally() {
-        return false;
-    }
 }

@@ -136,21 +136,6 @@ public interface Sampler extends Component {
         return 0;
     }
 
-    /**
-     * Returns this sampler with {@code max-tokens} lowered to what a problem's completions can have, which leaves more
-     * of the context to its prompt. The result is reused for prompts that end in the same token.
-     *
-     * @throws org.waggle.common.failure.RunException if its settings allow no completion
-     */
-    default Sampler fittedTo(TextFormat text, Problem problem) {
-        return this;
-    }
-
-    /** Returns false if its completions do not depend on the seed, whatever the temperature. */
-    default boolean isRandom() {
-        return true;
-    }
-
     /** Returns the largest group that it can fill. */
     default int maxSamples() {
         return Integer.MAX_VALUE;

@@ -19,20 +19,10 @@ public interface TableReader extends Component {
     /** Returns the maximum number of rows of one table; a larger one is refused. */
     long maxTableRows();
 
-    /** Returns true if a path among {@link #sparkTables} may be a SQLite file, which is copied as it is. */
-    default boolean takesSqliteFiles() {
-        return false;
-    }
-
-    /** Returns the paths of folders of SQLite files to copy. */
-    default List<String> sqliteFolders() {
-        return List.of();
-    }
-
     /**
      * Returns the component that works on the copies: of the same extension point, but not a {@code TableReader}.
      *
-     * @param tables in the order of {@link #sparkTables}, followed by {@link #sqliteFolders}
+     * @param tables in the order of {@link #sparkTables}, followed by {@link SqliteReader#sqliteFolders}
      * @param environment for a reward, the recipe's, already bound; otherwise {@link Environment.None}
      */
     Component bind(List<Snapshot> tables, Environment environment);

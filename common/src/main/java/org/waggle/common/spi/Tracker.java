@@ -12,12 +12,6 @@ public interface Tracker extends Component {
     /** Returns its name and location for messages: {@code MLflow at http://localhost:5000}. */
     String title();
 
-    /**
-     * Checks that the driver has what the tracker needs, such as a client or credentials. Unlike the other methods, it
-     * is called before a new run starts, and a {@link org.waggle.common.failure.RunException} prevents the run.
-     */
-    default void checkSetup() {}
-
     /** Starts or resumes tracking a run. */
     TrackingSession open(TrackedRun run);
 }

@@ -6,10 +6,11 @@ import java.util.function.LongSupplier;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EnvironmentRecipe;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.spi.Tracker;
+import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.TemporaryData;
@@ -57,7 +58,7 @@ record Preparation(JavaSparkContext spark, Recipe recipe, String yaml) {
 
     private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
         Storage storage = storage();
-        recipe.trackers().forEach(Tracker::checkSetup);
+        Components.find(recipe, SetupCheck.class).forEach(SetupCheck::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
         if (GpuSize.promised(spark.getConf()) > 0) {
             new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();

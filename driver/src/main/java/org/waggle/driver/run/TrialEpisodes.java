@@ -11,11 +11,13 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.executor.engine.ComputeSettings;
@@ -88,7 +90,8 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
     }
 
     private static Optional<String> obstacle(Recipe recipe, ModelSpec model) {
-        if (recipe.environment().actsOnServer()) {
+        if (Components.find(recipe.environment(), ServerEnvironment.class).stream()
+                .anyMatch(ServerEnvironment::actsOnServer)) {
             return Optional.of("their actions would run on the environment's server");
         }
         long parameters = model.shape().layout().size();

@@ -30,7 +30,7 @@ record SearchedAnswers(Requests requests, SamplerRunner runner) implements RowsW
         Map<Integer, Sampler> byLastToken = new HashMap<>();
         Function<Request, Sampler> fitted = request -> byLastToken.computeIfAbsent(
                 request.prompt().length == 0 ? -1 : request.prompt()[request.prompt().length - 1],
-                token -> runner.sampler().fittedTo(new ForcedText(policy.prompts()), request.problem()));
+                token -> runner.samplerFor(new ForcedText(policy.prompts()), request.problem()));
         return requests.sampled(
                 policy,
                 rows,

@@ -26,6 +26,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.Source;
@@ -229,13 +230,18 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         TableInputs all = TableInputs.of(columns, model, input);
         RunSurroundings around = new RunSurroundings(storage, spark.getConf());
         SamplerRunner runner = spec.read(around, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
-        Sampler sampler = runner.sampler().fittedTo(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
+        Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
         requireRoom(sampler.settings());
         SamplerRunner prepared = runner.with(new ClusterResources(spark).prepare(runner.parts()));
         Needs needs = Needs.NONE.with(runner.channels());
         SearchedAnswers.needingAnswer(needs).ifPresent(all::requireAnswer);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
-        Requests requests = requests(table, inputs, draws, needs, sampler.isRandom() && isRandom(sampler.settings()));
+        Requests requests = requests(
+                table,
+                inputs,
+                draws,
+                needs,
+                !(sampler instanceof DeterministicSampler) && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
         return sampled(table, inputs, requests, result, new SearchedAnswers(requests, prepared.withCode()));
     }

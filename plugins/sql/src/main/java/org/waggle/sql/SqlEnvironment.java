@@ -12,7 +12,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
-import org.waggle.common.spi.TableReader;
+import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.SqlLimits;
 
@@ -36,7 +36,7 @@ public record SqlEnvironment(
         int shownRows,
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
-        implements Environment, TableReader, NativeDependency.Dependent {
+        implements Environment, SqliteReader, NativeDependency.Dependent {
     /** Validates the keys. */
     public SqlEnvironment {
         tables = List.copyOf(tables);
@@ -62,11 +62,6 @@ public record SqlEnvironment(
     @Override
     public List<NativeDependency> nativeDependencies(Storage storage) {
         return keys().libraries(storage);
-    }
-
-    @Override
-    public boolean takesSqliteFiles() {
-        return true;
     }
 
     @Override

@@ -16,8 +16,8 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.NativeDependency;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.spi.StepContext;
-import org.waggle.common.spi.TableReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.sql.database.SqlLimits;
 
@@ -44,7 +44,7 @@ public record SqlResult(
         boolean anyColumnOrder,
 
         @Default("{}") @Doc(DatabaseKeys.LIMITS) SqlLimits limits)
-        implements Reward, TableReader, NativeDependency.Dependent {
+        implements Reward, SqliteReader, NativeDependency.Dependent {
     /** Validates the keys. */
     public SqlResult {
         tables = List.copyOf(tables);
@@ -76,11 +76,6 @@ public record SqlResult(
     @Override
     public List<NativeDependency> nativeDependencies(Storage storage) {
         return keys().libraries(storage);
-    }
-
-    @Override
-    public boolean takesSqliteFiles() {
-        return true;
     }
 
     @Override

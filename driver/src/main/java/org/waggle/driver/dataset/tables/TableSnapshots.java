@@ -15,6 +15,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.SqliteReader;
 import org.waggle.common.spi.TableReader;
 import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.spi.TableReader.Snapshot.Format;
@@ -97,10 +98,11 @@ public final class TableSnapshots {
     }
 
     private List<Snapshot> snapshots(TableReader reader) {
+        List<String> sqliteFolders = reader instanceof SqliteReader sqlite ? sqlite.sqliteFolders() : List.of();
         return Stream.concat(
                         reader.sparkTables().stream()
                                 .map(table -> tables.computeIfAbsent(table, text -> table(text, reader))),
-                        reader.sqliteFolders().stream().map(path -> folders.computeIfAbsent(path, this::sqliteFolder)))
+                        sqliteFolders.stream().map(path -> folders.computeIfAbsent(path, this::sqliteFolder)))
                 .toList();
     }
 
@@ -111,11 +113,11 @@ public final class TableSnapshots {
     private Snapshot table(String text, TableReader reader) {
         SqliteSource sqlite = new SqliteSource(storage, text);
         Optional<TableCopy> kept = storedCopy(text);
-        if (kept.isEmpty() && !copiesSqlite && reader.takesSqliteFiles() && sqlite.isFile()) {
+        if (kept.isEmpty() && !copiesSqlite && reader instanceof SqliteReader && sqlite.isFile()) {
             return inPlace(SqliteFiles.name(sqlite.file()), sqlite.file(), Format.SQLITE);
         }
         TableCopy copy = kept.orElseGet(() -> new TableCopy(storage, text, folder.get()));
-        if (!copy.exists() && reader.takesSqliteFiles() && sqlite.isFile()) {
+        if (!copy.exists() && reader instanceof SqliteReader && sqlite.isFile()) {
             copy.write(target -> sqlite.copy(Map.of("database", sqlite.file()), target));
         } else if (!copy.exists()) {
             copy.write(SparkSession.builder().getOrCreate(), reader.maxTableRows());

@@ -19,6 +19,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Quantization;
+import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -130,7 +131,7 @@ public record JudgeReward(
         @Doc(
                 "Quantization of a local judge's linear layers: nf4, none, or auto (as the model is declared, stored or trained).")
         Quantization quantization)
-        implements ModelJudge {
+        implements ModelJudge, GeneratingReward {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Checks the keys. */

@@ -10,9 +10,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
-import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Resource;
+import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.reward.external.Service;
 import org.waggle.remote.ServerFailures;
 
@@ -45,7 +45,7 @@ public record Mcp(
 
         @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
-        implements Environment {
+        implements ServerEnvironment {
     /** Requires exactly one of a command and a URL. */
     public Mcp {
         command = List.copyOf(command);
@@ -86,11 +86,6 @@ public record Mcp(
 
     Service service() {
         return new Service(url, headers, timeoutSeconds, 0);
-    }
-
-    @Override
-    public boolean actsOnServer() {
-        return true;
     }
 
     @Override

@@ -14,8 +14,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Later;
-import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
+import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.reward.external.Service;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.remote.ServerFailures;
@@ -59,7 +59,7 @@ public record OpenEnv(
 
         @Later("none") @Default("outages") @Doc(ServerFailures.DOC)
         ServerFailures serverFailures)
-        implements Environment {
+        implements ServerEnvironment {
     /** Every random number generator accepts seeds below this. */
     private static final long SEEDS = 1L << 31;
 
@@ -134,11 +134,6 @@ public record OpenEnv(
 
     Service service() {
         return new Service(url, headers, timeoutSeconds, 0);
-    }
-
-    @Override
-    public boolean actsOnServer() {
-        return true;
     }
 
     @Override

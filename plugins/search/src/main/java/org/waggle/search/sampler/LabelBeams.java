@@ -12,8 +12,10 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.Check;
+import org.waggle.common.spi.ConstrainedSampler;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.DecodingSession.Bias;
+import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
@@ -36,7 +38,7 @@ public record LabelBeams(
 
         @Default("{}") @Doc("Sampling parameters. Only temperature and max-tokens apply.")
         SamplingSettings settings)
-        implements GuidedSampler {
+        implements GuidedSampler, ConstrainedSampler, DeterministicSampler {
     /** Validates the keys. */
     public LabelBeams {
         LabelTrie.check(labels, settings);
@@ -142,11 +144,6 @@ public record LabelBeams(
     @Override
     public Sampler fittedTo(TextFormat text, Problem problem) {
         return new LabelBeams(labels, beams, LabelTrie.fitted(labels, settings, text, problem));
-    }
-
-    @Override
-    public boolean isRandom() {
-        return false;
     }
 
     @Override

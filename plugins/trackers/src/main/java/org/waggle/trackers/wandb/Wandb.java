@@ -4,6 +4,7 @@ import java.util.Map;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.SetupCheck;
 import org.waggle.common.spi.TrackedRun;
 import org.waggle.common.spi.Tracker;
 import org.waggle.common.spi.TrackingSession;
@@ -23,7 +24,7 @@ public record Wandb(
 
         @Default("true") @Doc("Whether to log some prompts, completions, answers and rewards.")
         boolean samples)
-        implements Tracker {
+        implements Tracker, SetupCheck {
     @Override
     public String title() {
         return "W&B";
