@@ -89,9 +89,11 @@ class Waggle:
         self._json = jvm.com.fasterxml.jackson.databind.ObjectMapper()
         config = {**tokenizer.special_tokens_map, "chat_template": tokenizer.chat_template}
         files = self._map({"tokenizer.json": tokenizer.backend_tokenizer.to_str(), "tokenizer_config.json": json.dumps(config)})
-        formats, package = self._root.common.recipe.PromptRecipe, self._root.executor.tokenizer
+        formats, package = self._root.common.recipe.PromptRecipe, self._root.executor.prompt
         self._chat, self._recipe = chat, formats.Chat("", self._map(variables)) if chat else formats.Plain()
-        self._prompts = package.Prompts(package.Tokenizer.of(files), package.ChatTemplate.of(files), self._recipe)
+        self._prompts = package.Prompts(
+            self._root.executor.tokenizer.Tokenizer.of(files), package.ChatTemplate.of(files), self._recipe
+        )
         self._replies = self._root.executor.gradient.Replies(self._prompts)
         self._seed, self._dataset = self._root.common.data.Seed(0), self._root.driver.dataset
         self._empty, tasks = self._java.util.Collections.emptySortedMap(), self._root.executor.task

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.executor.inference.ModelLoader;
-import org.waggle.executor.model.ExportDtype;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
-import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.model.export.ExportDtype;
+import org.waggle.executor.model.export.ModelExport;
 import org.waggle.executor.policy.InitialWeights;
 
 /** A low-rank adapter: trained, saved, resumed and exported. */

@@ -26,12 +26,12 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.FlatRange;
 import org.waggle.executor.optimizer.OptimizerShard;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.WeightPieces;
 
 /** What needs a GPU, a driver and a libtorch for it; fails without them. */
 class RunsOnGpu {

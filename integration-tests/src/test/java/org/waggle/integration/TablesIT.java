@@ -31,8 +31,8 @@ import org.waggle.driver.dataset.source.TableLook;
 import org.waggle.driver.table.Draws;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
-import org.waggle.executor.model.ExportDtype;
-import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.model.export.ExportDtype;
+import org.waggle.executor.model.export.ModelExport;
 
 /** Tables in a session that somebody else started, with Spark's own settings. */
 @Tag("slow")

@@ -11,7 +11,7 @@ import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -28,7 +28,7 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.prompt.EpisodeFormat;
 
 /**
  * Opens the episode of a recipe's first problem before training, where {@code failed-rewards: drop} cannot hide a

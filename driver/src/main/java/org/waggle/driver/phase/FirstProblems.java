@@ -18,8 +18,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.rollout.PromptRoom;
-import org.waggle.executor.tokenizer.Prompts;
 
 /**
  * Validates a recipe's first problems against a node's model before anything is written. A problem that the model

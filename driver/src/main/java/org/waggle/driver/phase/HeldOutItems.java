@@ -20,11 +20,11 @@ import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOutView;
 import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Prompts;
 
 /**
  * Makes a phase's items from held-out problems. A dataset's held-out rows need only a prompt, which is enough for

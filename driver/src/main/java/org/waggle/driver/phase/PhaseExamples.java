@@ -28,12 +28,12 @@ import org.waggle.executor.episode.Openings;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.EpisodeFormat;
+import org.waggle.executor.prompt.PromptInspection;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.EpisodeFormat;
 import org.waggle.executor.tokenizer.LengthLimit;
-import org.waggle.executor.tokenizer.PromptInspection;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

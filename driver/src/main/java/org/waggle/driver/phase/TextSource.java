@@ -28,7 +28,7 @@ import org.waggle.driver.state.Policies;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /**
  * Builds batches from the task's demonstrations or preference pairs. Each lane tokenizes its own items. The driver

@@ -13,9 +13,9 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Prompts;
 
 /** Warns that a chat template inserts today's date, which is fixed so that prompts are the same every day. */
 final class PromptDay {

@@ -43,10 +43,10 @@ import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.SavedSettings;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
-import org.waggle.executor.tokenizer.ChatTemplate;
 
 /** Supplies the facts needed to resolve a recipe: the cluster as configured, and the models and data in storage. */
 public final class RunSurroundings implements Surroundings {

@@ -10,10 +10,10 @@ import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.BatchInvarianceCheck;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.WeightPieces;
 
 /**
  * Tests whether sampling is batch-invariant. It decodes a few tokens with a shallow model as wide as the trained one,

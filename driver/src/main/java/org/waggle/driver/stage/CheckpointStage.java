@@ -23,9 +23,9 @@ import org.waggle.driver.state.StoredMoments;
 import org.waggle.driver.state.TrainedWeightsWriter;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.model.FloatBytes;
-import org.waggle.executor.model.FrozenFiles;
 import org.waggle.executor.model.FrozenTensors;
 import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.export.FrozenFiles;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 

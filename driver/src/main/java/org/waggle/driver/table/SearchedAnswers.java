@@ -19,9 +19,9 @@ import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ForcedText;
 
 /** Generates the completions of each row with a sampler of the user's choice. */
 record SearchedAnswers(Requests requests, SamplerRunner runner) implements RowsWithColumns.Work {

@@ -22,8 +22,8 @@ import org.waggle.driver.dataset.source.RowDecoder;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.ChatTemplate;
 
 /**
  * What a model reads of a table.

@@ -43,12 +43,12 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.inference.ModelLoader;
 import org.waggle.executor.model.ModelChoice;
-import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.export.ModelExport;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.RolloutTurns;
-import org.waggle.executor.tokenizer.ForcedText;
 
 /**
  * Batch inference on DataFrames, with columns inferred and prompts built as in training. On CPUs, a result depends only

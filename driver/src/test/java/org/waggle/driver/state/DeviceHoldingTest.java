@@ -23,10 +23,10 @@ import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.optimizer.GradientValues;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.WeightPieces;
 
 /** State on a device, which is a processor here, and what Spark has of it. */
 class DeviceHoldingTest {

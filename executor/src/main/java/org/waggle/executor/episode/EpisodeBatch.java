@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Generator;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /**
  * Episodes that share a generator. Each runs on a thread of its own, so one can wait for a tool while others decode.

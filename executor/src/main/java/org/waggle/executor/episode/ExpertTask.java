@@ -19,7 +19,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**

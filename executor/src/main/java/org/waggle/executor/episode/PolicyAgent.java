@@ -17,7 +17,7 @@ import org.waggle.common.recipe.EpisodeRecipe;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Generator;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.prompt.EpisodeFormat;
 
 /** The policy in one episode. It blocks while a turn is sampled, and keeps its decoding slot until it is closed. */
 final class PolicyAgent implements Agent, AutoCloseable {

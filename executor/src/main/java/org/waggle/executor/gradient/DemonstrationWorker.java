@@ -14,7 +14,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /** Turns a task's demonstrations into SFT training items. */
 public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape shape) implements ItemMaker {

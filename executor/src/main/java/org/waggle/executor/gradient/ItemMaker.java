@@ -3,7 +3,7 @@ package org.waggle.executor.gradient;
 import java.io.Serializable;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /** Turns a task's supervised examples into training items. */
 @FunctionalInterface

@@ -12,7 +12,7 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.executor.tokenizer.Tokenizer;
 

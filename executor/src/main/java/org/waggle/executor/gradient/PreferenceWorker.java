@@ -12,7 +12,7 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /**
  * Turns a task's preference pairs into training items of two sequences: chosen, then rejected.

@@ -14,7 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.SquaredError;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /**
  * Turns a task's rated completions into training items. Only the last token is trained.

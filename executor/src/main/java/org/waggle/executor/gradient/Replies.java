@@ -6,10 +6,10 @@ import java.util.List;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Passage;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**

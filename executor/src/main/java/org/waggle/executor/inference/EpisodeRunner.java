@@ -17,9 +17,9 @@ import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
 import org.waggle.executor.rollout.GroupSampler;
-import org.waggle.executor.tokenizer.ChatTemplate;
 
 /**
  * Runs episodes outside a training run, with the sampler that training uses.

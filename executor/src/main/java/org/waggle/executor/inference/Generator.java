@@ -19,8 +19,8 @@ import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Sampler;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.rollout.CollectedRollout;
-import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

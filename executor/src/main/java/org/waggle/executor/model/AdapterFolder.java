@@ -22,7 +22,7 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

@@ -12,6 +12,8 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.nf4.Nf4Reader;
+import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 
 /**

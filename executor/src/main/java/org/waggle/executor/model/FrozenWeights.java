@@ -9,6 +9,7 @@ import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.WeightPieces;
 
 /** A model's base weights, as the engine loads a frozen model from them. */
 public record FrozenWeights(InitialWeights weights) implements FrozenSource {

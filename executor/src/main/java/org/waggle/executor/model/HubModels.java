@@ -17,7 +17,7 @@ import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.TokenizerFiles;
 
 /**

@@ -23,8 +23,9 @@ import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.RandomAdapter;
 import org.waggle.executor.policy.RandomWeights;
 import org.waggle.executor.policy.ValueHead;
+import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

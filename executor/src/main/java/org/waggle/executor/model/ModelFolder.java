@@ -26,10 +26,11 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.QuantizationConfig;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.executor.tokenizer.TokenizerFiles;
 
@@ -117,7 +118,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /** Returns the run that has this folder in one of its checkpoints. */
-    Optional<RunFolder> run() {
+    public Optional<RunFolder> run() {
         return Optional.ofNullable(folder.getParent())
                 .filter(checkpoint -> checkpoint.getName().matches("step-\\d+"))
                 .map(Path::getParent)
@@ -263,7 +264,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /** Returns the files to save beside the full weights, into which any adapter is merged. */
-    static Map<String, byte[]> whole(ModelSpec spec) {
+    public static Map<String, byte[]> whole(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
         files.remove(AdapterConfig.FILE);
         return encoded(files, spec);

@@ -27,8 +27,8 @@ import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
+import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.TokenizerEdits;
 
 /** Opens and validates a recipe's models. */
 public final class Models {

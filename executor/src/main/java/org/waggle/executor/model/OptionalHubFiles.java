@@ -19,7 +19,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 
 /**
  * The files without which a cached model still loads, but has other prompts or stop tokens. A snapshot holds only what

@@ -18,9 +18,9 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.executor.tokenizer.TokenizerEdits;
 
 /**
  * Resolves an adapter's tokenizer. The files in the adapter's folder take precedence, because it was trained with them

@@ -12,6 +12,7 @@ import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.ModelSpec;
 
 /** Decides which of a model's layers are held in NF4. */

@@ -15,7 +15,7 @@ import org.waggle.common.recipe.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 
 /**
  * The inference settings that are stored with a model.

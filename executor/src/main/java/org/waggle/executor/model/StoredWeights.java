@@ -17,6 +17,8 @@ import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.nf4.Nf4Reader;
+import org.waggle.executor.model.nf4.PackedTensor;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -48,7 +50,15 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
 
     /** The tensors of parameters as float32, in their order, so that shards can be written in turn. */
     public static List<TensorSpec> tensors(List<Parameter> parameters) {
-        return TensorDtypes.all(Dtype.F32).tensors(parameters);
+        return parameters.stream()
+                .map(parameter -> tensor(parameter, Dtype.F32))
+                .toList();
+    }
+
+    /** Returns the tensor that stores a parameter in a dtype. */
+    public static TensorSpec tensor(Parameter parameter, Dtype dtype) {
+        long[] shape = parameter.shape().stream().mapToLong(Integer::longValue).toArray();
+        return new TensorSpec(parameter.name(), dtype, shape);
     }
 
     /** Returns the trainable weights in a model's folder, including those of its critic. */
@@ -120,7 +130,8 @@ public record StoredWeights(SerializableStorage hadoop, String file, List<Parame
         return stored.isLinear() && quantized.contains(stored.name());
     }
 
-    WeightFiles open() {
+    /** Opens the files, which the caller closes. */
+    public WeightFiles open() {
         return WeightFiles.open(hadoop.open(), HubModels.localized(new Path(file)));
     }
 

@@ -1,4 +1,4 @@
-/** Loads and exports models: Hugging Face folders, adapters and randomly initialized models. */
+/** Finds and opens models: Hugging Face folders, adapters and randomly initialized models. */
 @NullMarked
 package org.waggle.executor.model;
 

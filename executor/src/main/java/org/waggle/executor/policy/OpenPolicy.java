@@ -8,7 +8,7 @@ import org.waggle.executor.engine.FrozenSource;
 import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

@@ -9,10 +9,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.Pooling;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.EncoderFormat;
-import org.waggle.executor.tokenizer.Pooling;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

@@ -22,9 +22,9 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.ForcedText;
 import org.waggle.executor.sampler.ContinuousBatch;
 import org.waggle.executor.sampler.PlainSampler;
-import org.waggle.executor.tokenizer.ForcedText;
 
 /** A rollout that collects its sampler's completions in memory. */
 public final class CollectedRollout implements Sampler.Rollout {

@@ -19,8 +19,8 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.gradient.Replies;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Prompts;
 
 /**
  * Builds groups from a task's own completions: its preference pairs, chosen first, or else its demonstrations. They

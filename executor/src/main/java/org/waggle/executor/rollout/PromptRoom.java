@@ -4,7 +4,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.Prompts;
 
 /**
  * Checks that a prompt leaves room for the completion within the model's context length.

@@ -9,8 +9,8 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.sampler.PlainSampler;
-import org.waggle.executor.tokenizer.Prompts;
 
 /** Samples completions of one turn with a recipe's sampler, and validates them. */
 public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {

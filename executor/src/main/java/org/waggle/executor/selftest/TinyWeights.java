@@ -12,8 +12,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.Nf4Matrix;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.WeightSource;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.WeightPieces;
 
 /**
  * Fixed random weights. They are large enough that every layer affects the logits. Unless quantized, they are exact in

@@ -21,8 +21,8 @@ import org.waggle.common.spi.Draw;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.score.ScoreWorker;
-import org.waggle.executor.tokenizer.Prompts;
 
 /**
  * Examines the groups offered to a swarm node one by one, until it has selected enough. The node scores them itself;

@@ -18,8 +18,8 @@ import org.waggle.common.data.StopReason;
 import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.rollout.PromptRoom;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

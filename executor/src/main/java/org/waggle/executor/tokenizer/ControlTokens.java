@@ -10,7 +10,7 @@ import java.util.List;
  * @param special its special tokens, such as {@code <|im_end|>}
  * @param all these and its added tags, such as Qwen's {@code </tool_response>}
  */
-record ControlTokens(List<String> special, List<String> all) {
+public record ControlTokens(List<String> special, List<String> all) {
     /** Reads the {@code added_tokens} of a {@code tokenizer.json}. */
     static ControlTokens of(JsonNode added) {
         ControlTokens tokens = new ControlTokens(new ArrayList<>(), new ArrayList<>());
@@ -28,7 +28,7 @@ record ControlTokens(List<String> special, List<String> all) {
     }
 
     /** Returns the text with a mark after the first character of each of the tokens, where its encoding is split. */
-    static String marked(String text, List<String> tokens, char mark) {
+    public static String marked(String text, List<String> tokens, char mark) {
         String marked = text;
         for (String token : tokens) {
             int second = token.offsetByCodePoints(0, 1);

@@ -24,10 +24,10 @@ import org.waggle.common.failure.RunException;
  * @param isLiteral whether added tokens are always matched before normalization. Otherwise old conversions of Llama's
  *     tokenizer would miss an EOS token directly after a word
  */
-record DeclaredTokens(
+public record DeclaredTokens(
         Map<String, String> named, List<ObjectNode> settled, Map<String, ObjectNode> further, boolean isLiteral) {
     /** Name of the legacy file of special tokens. */
-    static final String MAP_FILE = "special_tokens_map.json";
+    public static final String MAP_FILE = "special_tokens_map.json";
 
     /** Name of the legacy file of added tokens. */
     static final String ADDED_FILE = "added_tokens.json";
@@ -43,7 +43,7 @@ record DeclaredTokens(
     private static final List<String> FURTHER = List.of("extra_special_tokens", "additional_special_tokens");
 
     /** Reads the declarations from a model's file contents, keyed by file name. */
-    static DeclaredTokens of(Map<String, String> files) {
+    public static DeclaredTokens of(Map<String, String> files) {
         ObjectNode config = Json.object(files, Tokenizer.CONFIG_FILE);
         boolean isOld = !config.path(DECODER).isObject();
         if (isOld) {

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * @param types token type ids, [tokens]
  * @param texts index of the text that each token comes from, 0 or 1; -1 for a token that was added, [tokens]
  */
-record EncodedTexts(int[] ids, int[] types, int[] texts) {
+public record EncodedTexts(int[] ids, int[] types, int[] texts) {
     /** The end of a text that truncation removes tokens from. */
     enum Side {
         LEFT,

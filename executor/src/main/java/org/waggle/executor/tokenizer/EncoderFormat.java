@@ -42,7 +42,8 @@ public final class EncoderFormat {
         return new EncoderFormat(files, input, declared >= 1 ? (int) Math.min(declared, contextLength) : contextLength);
     }
 
-    EncoderInput input() {
+    /** Returns how a prompt and its completion are combined. */
+    public EncoderInput input() {
         return input;
     }
 
@@ -51,7 +52,7 @@ public final class EncoderFormat {
      *
      * @throws RunException if the tokenizer's template is not that of an encoder
      */
-    List<Passage> passages(EncodedTexts encoded) {
+    public List<Passage> passages(EncodedTexts encoded) {
         EncodedTexts kept = encoded.truncated(limit, side);
         int[] ids = kept.ids();
         int[] types = hasTypes ? kept.types() : new int[ids.length];

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.waggle.common.failure.RunException;
 
 /** Parses JSON from external sources. */
-final class Json {
+public final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private Json() {}
@@ -19,7 +19,7 @@ final class Json {
      *
      * @param source name of the input in error messages
      */
-    static JsonNode tree(String json, String source) {
+    public static JsonNode tree(String json, String source) {
         try {
             return MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
@@ -28,7 +28,7 @@ final class Json {
     }
 
     /** Parses one of a model's files. Returns an empty object if the file is missing or holds no object. */
-    static ObjectNode object(Map<String, String> files, String name) {
+    public static ObjectNode object(Map<String, String> files, String name) {
         return tree(files.getOrDefault(name, "{}"), name) instanceof ObjectNode object
                 ? object
                 : JsonNodeFactory.instance.objectNode();

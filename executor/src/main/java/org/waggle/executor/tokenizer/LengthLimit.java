@@ -34,7 +34,7 @@ public record LengthLimit(Truncation mode, int tokens) {
     }
 
     /** Truncates a prompt, but never at its end, where the completion starts. */
-    int[] cutPrompt(int[] prompt) {
+    public int[] cutPrompt(int[] prompt) {
         return mode == Truncation.KEEP_END
                 ? cut(MaskedTokens.trainedFrom(prompt, 0)).ids()
                 : prompt;

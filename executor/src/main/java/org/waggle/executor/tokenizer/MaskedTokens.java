@@ -32,7 +32,8 @@ public record MaskedTokens(int[] ids, boolean[] mask) {
                 .toList());
     }
 
-    static MaskedTokens trainedFrom(int[] ids, int first) {
+    /** Returns tokens that are trained from an index to the end. */
+    public static MaskedTokens trainedFrom(int[] ids, int first) {
         return of(ids, i -> i >= first);
     }
 

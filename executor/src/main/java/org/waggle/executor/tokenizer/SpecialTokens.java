@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds a tokenizer's special tokens in text, in time that does not grow with their number. */
-final class SpecialTokens {
+public final class SpecialTokens {
     private final Set<String> tokens = new HashSet<>();
     private final BitSet firstCharacters = new BitSet();
     private final Set<Integer> lengths = new TreeSet<>(Comparator.reverseOrder());
@@ -27,7 +27,7 @@ final class SpecialTokens {
     }
 
     /** Returns the first special token in a text. */
-    Optional<String> firstIn(String text) {
+    public Optional<String> firstIn(String text) {
         for (int at = 0; at < text.length(); at++) {
             if (firstCharacters.get(text.charAt(at))) {
                 for (int length : lengths) {
@@ -42,7 +42,7 @@ final class SpecialTokens {
     }
 
     /** Removes the BOS token that the tokenizer put before a text that has its own. */
-    int[] withOneBos(int[] ids) {
+    public int[] withOneBos(int[] ids) {
         return ids.length > 1 && ids[0] == ids[1] && bos.equals(OptionalInt.of(ids[0]))
                 ? Arrays.copyOfRange(ids, 1, ids.length)
                 : ids;

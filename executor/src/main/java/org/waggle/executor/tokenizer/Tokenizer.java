@@ -42,7 +42,7 @@ public final class Tokenizer implements AutoCloseable {
     public static final String GENERATION_FILE = "generation_config.json";
 
     /** Name of the model config, which also supplies generation settings if their file is missing. */
-    static final String MODEL_FILE = "config.json";
+    public static final String MODEL_FILE = "config.json";
 
     /** Key of the tokens that were added to a vocabulary. */
     static final String ADDED = "added_tokens";
@@ -188,7 +188,7 @@ public final class Tokenizer implements AutoCloseable {
     }
 
     /** Tokenizes a pair with its special tokens. If one text is empty, the other stands alone. */
-    EncodedTexts encodePair(String first, String second) {
+    public EncodedTexts encodePair(String first, String second) {
         try {
             Encoding encoding = first.isEmpty() || second.isEmpty()
                     ? tokenizer.encode(first + second, true, false)
@@ -203,7 +203,7 @@ public final class Tokenizer implements AutoCloseable {
     }
 
     /** Like {@link #encode}, with a loss mask that selects the tokens overlapping the given code point offsets. */
-    MaskedTokens encodeMasked(String text, BitSet trained) {
+    public MaskedTokens encodeMasked(String text, BitSet trained) {
         try {
             Encoding encoding = tokenizer.encode(text, false, false);
             CharSpan[] spans = encoding.getCharTokenSpans();
@@ -258,11 +258,13 @@ public final class Tokenizer implements AutoCloseable {
                 () -> RunException.input("Missing value: eos_token in %s, or its id in %s", CONFIG_FILE, RULES_FILE));
     }
 
-    SpecialTokens specialTokens() {
+    /** Returns a finder of its special tokens in text. */
+    public SpecialTokens specialTokens() {
         return specialTokens;
     }
 
-    ControlTokens controlTokens() {
+    /** Returns the texts that it always encodes as control tokens. */
+    public ControlTokens controlTokens() {
         return controlTokens;
     }
 

@@ -20,7 +20,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.spi.DecodingSession;
-import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.policy.WeightPieces;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Cached decoding on the general path, compared with scoring whole sequences. */

@@ -20,7 +20,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TokenBatch.Family;
-import org.waggle.executor.model.WeightPieces;
+import org.waggle.executor.policy.WeightPieces;
 
 /** Scores and gradients of the general path, against the tuned path and against finite differences. */
 class NetworkPolicyTest {

@@ -46,13 +46,13 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.EpisodeFormat;
 import org.waggle.executor.reward.Length;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.task.Addition;
-import org.waggle.executor.tokenizer.EpisodeFormat;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Episodes of a scripted policy. Most tests are faults that were reported against other trainers. */

@@ -19,8 +19,8 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.gradient.InitialLogProbs;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.RandomWeights;
+import org.waggle.executor.policy.WeightPieces;
 
 class DriftTest {
     private static final Drift DRIFT = new Drift(new MeanScore(1, 3, Examples.CHANNEL, Examples.SAMPLING));

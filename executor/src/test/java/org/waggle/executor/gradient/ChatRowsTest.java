@@ -16,8 +16,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.ToolFormat;
-import org.waggle.executor.tokenizer.ChatTemplate;
-import org.waggle.executor.tokenizer.Prompts;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.executor.tokenizer.Tokenizer;
 

@@ -14,9 +14,9 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.ChatTemplate;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 class RepliesTest {

@@ -26,7 +26,7 @@ import org.waggle.common.weights.Dtype;
 import org.waggle.common.weights.TensorSpec;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.common.weights.WeightFilesWriter;
-import org.waggle.executor.tokenizer.ChatTemplate;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Adapters as PEFT saves them; the one that is changed here has rank 4, alpha 8, three targets and three layers. */

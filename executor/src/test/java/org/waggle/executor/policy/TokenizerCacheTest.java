@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.Prompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 class TokenizerCacheTest {

@@ -32,11 +32,11 @@ import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.swarm.ExchangeWorker.Examined;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
-import org.waggle.executor.tokenizer.ChatTemplate;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** A receiver whose tokens are single characters, from 2 on, of {@code 12+=<us>!}; 1 ends a sequence. */

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.model.ModelExport;
+import org.waggle.executor.model.export.ModelExport;
 
 /**
  * The files of a loaded model, kept in the driver's temporary folder for as long as the model is reachable.

@@ -15,10 +15,10 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.table.Hints;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
-import org.waggle.executor.model.ExportDtype;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.ModelExport;
 import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.export.ExportDtype;
+import org.waggle.executor.model.export.ModelExport;
 
 /** Saves a {@link PolicyModel} with its weights, also over the path that they are read from. */
 final class PolicyModelWriter extends MLWriter {

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.prompt.Prefill;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Prefill;
 
 /** Adds the optional parts of a row to its prompt: system message, history, context, input, choices and tools. */
 record PromptParts(RoleValues row, AnswerChoices choices) {

@@ -10,8 +10,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.prompt.Prefill;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Prefill;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**

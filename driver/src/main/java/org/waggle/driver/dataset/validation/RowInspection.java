@@ -17,9 +17,9 @@ import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.PromptInspection;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Table;
-import org.waggle.executor.tokenizer.PromptInspection;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**

@@ -11,11 +11,11 @@ import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.TrlRow;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Values;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.prompt.TrlTokens;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.MaskedTokens;
-import org.waggle.executor.tokenizer.Prompts;
-import org.waggle.executor.tokenizer.TrlTokens;
 
 /**
  * Converts rows to problems under {@link Preprocessing.Trl}.

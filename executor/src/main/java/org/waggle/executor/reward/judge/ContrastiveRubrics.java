@@ -21,9 +21,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.prompt.Transcript;
 import org.waggle.executor.task.PromptTemplate;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Transcript;
 
 /**
  * Contrastive rubric generation with the preference-label consistency filter (OpenRubrics, arXiv:2510.07743). The judge

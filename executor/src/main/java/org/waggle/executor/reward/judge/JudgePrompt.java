@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.Check;
+import org.waggle.executor.prompt.Transcript;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.executor.tokenizer.Transcript;
 
 /**
  * Builds an LLM judge's prompts.

@@ -6,8 +6,8 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Preference;
 import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.prompt.Transcript;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.tokenizer.Transcript;
 
 /**
  * A judge's prompt about completions whose correct verdict is known.

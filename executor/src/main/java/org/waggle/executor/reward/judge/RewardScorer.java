@@ -16,11 +16,11 @@ import org.waggle.executor.gradient.SequenceValues;
 import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Pooling;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.reward.MemberScores;
 import org.waggle.executor.reward.judge.ModelReward.OfSteps;
 import org.waggle.executor.reward.judge.ModelReward.Output;
-import org.waggle.executor.tokenizer.Pooling;
-import org.waggle.executor.tokenizer.Prompts;
 
 /** Scores the completions of a problem with an open reward model. */
 final class RewardScorer {

@@ -21,9 +21,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.reward.judge.ModelReward.Prompting;
 import org.waggle.executor.task.Addition;
-import org.waggle.executor.tokenizer.Prompts;
 
 class JudgementsTest {
     private static final Task SUMS = new Addition(1, 9, 18, "{a}+{b}=", 9, 0);

@@ -10,7 +10,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.executor.tokenizer.EpisodeFormat;
+import org.waggle.executor.prompt.EpisodeFormat;
 
 /**
  * What a group of restarts yields for SFT, as entries of the rollouts table's {@code extra}. With z_i true if an

@@ -6,9 +6,9 @@ import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ModuleDefinition;
 import org.waggle.executor.engine.TorchModule;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.PolicyCache;
+import org.waggle.executor.policy.WeightPieces;
 
 /**
  * A network with the source of its weights.

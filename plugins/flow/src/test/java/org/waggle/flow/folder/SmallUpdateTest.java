@@ -22,8 +22,8 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.TensorRows;
 import org.waggle.executor.engine.TorchModule;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.model.WeightPieces;
 import org.waggle.executor.policy.RandomAdapter;
+import org.waggle.executor.policy.WeightPieces;
 import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Vectors;
 

@@ -12,11 +12,11 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFilesWriter;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.model.FloatBytes;
-import org.waggle.executor.model.FrozenFiles;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.StoredWeights;
+import org.waggle.executor.model.export.FrozenFiles;
 import org.waggle.executor.policy.ModelSpec;
 
 /** A Stable Diffusion folder with up-to-date configurations, for tests to edit. */

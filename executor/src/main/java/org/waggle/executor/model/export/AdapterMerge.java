@@ -1,0 +1,80 @@
+package org.waggle.executor.model.export;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.Narrowing;
+import org.waggle.common.weights.TensorSpec;
+import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.LowRankUpdate;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.Model;
+
+/** Writes W + scale B A one matrix at a time. The sum is computed in float32, and rounded once. Single use. */
+final class AdapterMerge {
+    private final List<Parameter> parameters;
+    private final Map<Parameter, AdapterLayout.Target> targets;
+    private final WeightStream base;
+    private final WeightStream adapter;
+    private final double scale;
+    private double squaredNorm;
+    private double projection;
+
+    AdapterMerge(Model model, Lora lora) {
+        AdapterLayout layout = AdapterLayout.of(model.spec().shape(), lora);
+        this.parameters = model.spec().shape().layout().parameters();
+        this.targets =
+                layout.targets().stream().collect(Collectors.toMap(AdapterLayout.Target::base, target -> target));
+        this.base = new WeightStream(model.base(), parameters);
+        this.adapter = new WeightStream(model.weights(), layout.parameters());
+        this.scale = lora.scale();
+    }
+
+    /**
+     * Writes every parameter of the model.
+     *
+     * @return the share of the update U that survives rounding: (round(W + U) − round(W)) · U / (U · U)
+     */
+    double write(TensorDtypes dtypes, WeightFilesWriter writer) {
+        for (Parameter parameter : parameters) {
+            AdapterLayout.Target target = targets.get(parameter);
+            if (target != null) {
+                merge(target, dtypes.tensor(parameter), writer);
+            } else {
+                // A head is trained whole, and ends both vectors.
+                (parameter.isValueHead() ? adapter : base).copy(dtypes.tensor(parameter), writer);
+            }
+        }
+        return squaredNorm == 0 ? 1 : projection / squaredNorm;
+    }
+
+    private void merge(AdapterLayout.Target target, TensorSpec tensor, WeightFilesWriter writer) {
+        float[] a = adapter.next(target.a().size());
+        float[] b = adapter.next(target.b().size());
+        long size = target.base().size();
+        try (LowRankUpdate product = new LowRankUpdate(target, a, b, scale)) {
+            for (long from = 0; from < size; from += WeightStream.BLOCK) {
+                float[] values = base.next(Math.min(WeightStream.BLOCK, size - from));
+                float[] update = product.read(from, values.length);
+                if (tensor.dtype() != Dtype.F32) {
+                    measure(tensor.dtype(), values, update);
+                }
+                for (int i = 0; i < values.length; i++) {
+                    values[i] += update[i];
+                }
+                writer.write(Narrowing.bytes(tensor, values));
+            }
+        }
+    }
+
+    private void measure(Dtype dtype, float[] values, float[] update) {
+        for (int i = 0; i < values.length; i++) {
+            double change = Narrowing.rounded(dtype, values[i] + update[i]) - Narrowing.rounded(dtype, values[i]);
+            projection += change * update[i];
+            squaredNorm += (double) update[i] * update[i];
+        }
+    }
+}

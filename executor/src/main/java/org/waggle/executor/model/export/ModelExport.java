@@ -1,0 +1,159 @@
+package org.waggle.executor.model.export;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.storage.Storage;
+import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.WeightFiles;
+import org.waggle.common.weights.WeightFilesWriter;
+import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.model.FrozenTensors;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * Writes a model as a new folder in Hugging Face layout, one tensor at a time.
+ *
+ * <p>The weights' file, or their index, appears last and atomically. So a killed export cannot be loaded.
+ *
+ * @param storage Hadoop's file systems
+ * @param folder must not exist
+ * @param dtype of the weights; {@link FrozenTensors} keep theirs
+ * @param contents what is written of a model with an adapter
+ */
+public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Contents contents) {
+    /** A hint is given if a smaller share of an adapter's update survives rounding. */
+    private static final double ENOUGH_KEPT = 0.9;
+
+    /** What an export holds. */
+    public enum Contents {
+        /** A complete model, with any adapter merged into its dequantized base. */
+        MERGED,
+        /** The adapter in PEFT's format, which names its base. */
+        ADAPTER_ONLY
+    }
+
+    /** Fails if the folder already exists. */
+    public void check() {
+        if (storage.exists(folder)) {
+            throw RunException.input(
+                    "Cannot write %s: it already exists (choose another folder, or remove it)", Storage.shown(folder));
+        }
+    }
+
+    /**
+     * Writes a model with its prompt settings. A failure leaves no folder.
+     *
+     * @param settings saves further settings
+     * @return a hint if the dtype rounds away much of the adapter's update
+     * @throws RunException if the folder exists, the adapter to write is missing, or a weight overflows the dtype
+     */
+    public Optional<String> write(Model model, Consumer<SavedSettings> settings) {
+        check();
+        if (contents == Contents.ADAPTER_ONLY && !(model.spec().adapter() instanceof Lora)) {
+            throw RunException.input(
+                    "Cannot write only the adapter: the model has none (write the whole model, or use a run that trained with LoRA)");
+        }
+        Function<String, TensorDtypes> dtypes = dtype.resolve(storage, model);
+        TensorDtypes trained = dtypes.apply(model.spec().weightsFile());
+        try {
+            settings.accept(new SavedSettings(storage, folder));
+            if (contents == Contents.ADAPTER_ONLY) {
+                writeFiles(ModelFolder.small(model.spec()));
+                writeAdapter(model, trained);
+                return Optional.empty();
+            }
+            writeFiles(smallFiles(model.spec(), dtypes));
+            FrozenFiles.write(model.spec(), storage, folder, "", dtypes);
+            return writeMerged(model, trained);
+        } catch (RuntimeException e) {
+            deleteAfter(e);
+            throw e;
+        }
+    }
+
+    private void deleteAfter(RuntimeException failure) {
+        try {
+            storage.delete(folder);
+        } catch (RunException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void writeFiles(Map<String, byte[]> files) {
+        files.forEach((name, bytes) -> storage.replace(new Path(folder, name), bytes));
+    }
+
+    /** transformers loads each weight file in the dtype that the configuration beside it declares. */
+    private static Map<String, byte[]> smallFiles(ModelSpec spec, Function<String, TensorDtypes> dtypes) {
+        Map<String, byte[]> files = new TreeMap<>(ModelFolder.whole(spec));
+        List<String> weightFiles = new ArrayList<>(List.of(spec.weightsFile()));
+        spec.media().ifPresent(shape -> weightFiles.addAll(shape.frozen().keySet()));
+        for (String file : weightFiles) {
+            TensorDtypes written = dtypes.apply(file);
+            if (written.main() != Dtype.F32) {
+                files.computeIfPresent(
+                        file.substring(0, file.lastIndexOf('/') + 1) + ModelFolder.CONFIG,
+                        (name, json) -> ModelConfig.withDtype(new String(json, StandardCharsets.UTF_8), written.name())
+                                .getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return files;
+    }
+
+    private void writeAdapter(Model model, TensorDtypes dtypes) {
+        List<Parameter> parameters = model.spec().published();
+        // PEFT reads no shards.
+        try (WeightFilesWriter writer = WeightFilesWriter.create(
+                storage, folder, WeightFiles.ADAPTER, dtypes.tensors(parameters), Long.MAX_VALUE)) {
+            copy(model.weights(), parameters, dtypes, writer);
+            writer.finish();
+        }
+    }
+
+    private Optional<String> writeMerged(Model model, TensorDtypes dtypes) {
+        ModelSpec spec = model.spec();
+        List<Parameter> parameters = spec.shape().layout().parameters();
+        FrozenTensors frozen = FrozenTensors.of(spec.shape(), model.base());
+        try (WeightFilesWriter writer = WeightFilesWriter.create(
+                storage,
+                folder,
+                spec.weightsFile(),
+                frozen.after(dtypes.tensors(parameters)),
+                WeightFilesWriter.LARGEST_FILE_BYTES)) {
+            double kept = 1;
+            if (spec.adapter() instanceof Lora lora) {
+                kept = new AdapterMerge(model, lora).write(dtypes, writer);
+            } else {
+                copy(model.base(), parameters, dtypes, writer);
+            }
+            frozen.copyTo(writer);
+            writer.finish();
+            return kept < ENOUGH_KEPT ? Optional.of(roundingHint(dtypes, kept)) : Optional.empty();
+        }
+    }
+
+    private static void copy(
+            InitialWeights weights, List<Parameter> parameters, TensorDtypes dtypes, WeightFilesWriter writer) {
+        WeightStream values = new WeightStream(weights, parameters);
+        dtypes.tensors(parameters).forEach(tensor -> values.copy(tensor, writer));
+    }
+
+    private static String roundingHint(TensorDtypes dtypes, double kept) {
+        return "merging in %s rounds away %d%% of the adapter's update (to keep it, write only the adapter, or write and load the model in float32)"
+                .formatted(dtypes.name(), Math.round(100 * (1 - kept)));
+    }
+}

@@ -1,0 +1,70 @@
+package org.waggle.executor.model.export;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.StoredPrompts;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelFolder;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.StoredWeights;
+
+/** The model that training started from. A full checkpoint is always float32, so only its run's recipe leads there. */
+record OriginalModel(Model model) {
+    /**
+     * Follows an adapter to its base, and a checkpoint to the model in its run's recipe, through any number of runs.
+     *
+     * @throws RunException if one of those cannot be read
+     */
+    static OriginalModel of(Storage storage, Model trained) {
+        Model model = trained;
+        Set<String> seen = new HashSet<>();
+        for (Optional<String> source = source(storage, model);
+                source.filter(seen::add).isPresent();
+                source = source(storage, model)) {
+            model = open(storage, source.orElseThrow());
+        }
+        return new OriginalModel(model);
+    }
+
+    /** Returns the dtypes of a weight file, given its path in an export. */
+    TensorDtypes dtypes(String file) {
+        return model.spec()
+                .media()
+                .map(shape -> shape.frozen().get(file))
+                .map(frozen -> TensorDtypes.of(frozen.parameters(), frozen.weights()))
+                .orElseGet(() -> TensorDtypes.of(model.spec().shape().layout().parameters(), model.base()));
+    }
+
+    private static Optional<String> source(Storage storage, Model model) {
+        if (!(model.base() instanceof StoredWeights stored)) {
+            return Optional.empty();
+        }
+        Path up = new Path("../".repeat(new Path(model.spec().weightsFile()).depth()));
+        Path folder = new Path(new Path(stored.file()), up);
+        return new ModelFolder(storage, folder)
+                .run()
+                .map(RunFolder::recipe)
+                .flatMap(recipe -> StoredPrompts.sourceOfRun(
+                        Storage.shown(recipe),
+                        new String(storage.read(recipe), StandardCharsets.UTF_8),
+                        folder.getName()));
+    }
+
+    private static Model open(Storage storage, String source) {
+        try {
+            return ModelSource.resolve(storage, source).folder().model("base", new PromptRecipe.Plain());
+        } catch (RunException e) {
+            throw new RunException(
+                    e.kind(),
+                    "Cannot find the base model's dtype (name one instead, such as bfloat16). " + e.getMessage(),
+                    e);
+        }
+    }
+}

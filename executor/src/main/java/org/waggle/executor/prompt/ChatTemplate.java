@@ -1,0 +1,151 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ToolFormat;
+import org.waggle.executor.jinja.Template;
+import org.waggle.executor.tokenizer.DeclaredTokens;
+import org.waggle.executor.tokenizer.Json;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * A model's chat template, from {@code chat_template.jinja} or {@code chat_template} in {@code tokenizer_config.json},
+ * rendered as in transformers. Thread-safe.
+ */
+public final class ChatTemplate {
+    /** Name of the standalone template file. */
+    public static final String FILE = "chat_template.jinja";
+
+    /** Folder of additional named templates. */
+    public static final String FURTHER = "additional_chat_templates/";
+
+    /** Extension of template files. */
+    public static final String SUFFIX = ".jinja";
+
+    private static final String KEY = "chat_template";
+    private static final String DEFAULT = "default";
+    private static final String TOOLS = "tools";
+    private static final String FOR_TOOLS = "tool_use";
+    private static final String MESSAGES = "messages";
+
+    /** Matches a test of whether a variable is defined, which marks it as optional. */
+    private static final Pattern OPTIONAL = Pattern.compile("\\b(\\w{1,64}+) is (?:not )?(?:un)?defined");
+
+    private volatile @Nullable TurnMarkers markers;
+    private final Map<String, String> sources;
+    private final Map<String, Template> templates;
+    private final ObjectNode defaults;
+    private final Map<ToolFormat, ToolDialect> dialects = new ConcurrentHashMap<>();
+
+    private ChatTemplate(Map<String, String> sources, Map<String, Template> templates, ObjectNode defaults) {
+        this.sources = sources;
+        this.templates = templates;
+        this.defaults = defaults;
+    }
+
+    /**
+     * Loads a model's chat template; empty if it has none.
+     *
+     * @param files contents of the model's tokenizer and config files, by name
+     * @throws RunException if the template cannot be parsed
+     */
+    public static Optional<ChatTemplate> of(Map<String, String> files) {
+        JsonNode configured = Json.object(files, Tokenizer.CONFIG_FILE).path(KEY);
+        Map<String, String> sources = new TreeMap<>();
+        String file = files.get(FILE);
+        if (file != null) {
+            sources.put(DEFAULT, file);
+        } else if (configured.isTextual()) {
+            sources.put(DEFAULT, configured.textValue());
+        } else {
+            configured.forEach(named -> sources.put(
+                    named.path("name").asText(), named.path("template").asText()));
+        }
+        Map<String, Template> templates = new ConcurrentHashMap<>();
+        sources.forEach((name, source) -> templates.put(name, Template.of(source)));
+        // Additional templates are parsed lazily, since they may never be used.
+        files.forEach((name, text) -> {
+            if (name.startsWith(FURTHER) && name.endsWith(SUFFIX)) {
+                sources.putIfAbsent(name.substring(FURTHER.length(), name.length() - SUFFIX.length()), text);
+            }
+        });
+        return sources.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ChatTemplate(sources, templates, defaults(files)));
+    }
+
+    /** Returns the names of the templates' optional variables. */
+    Set<String> optional() {
+        return sources.values().stream()
+                .flatMap(source -> OPTIONAL.matcher(source).results())
+                .map(found -> found.group(1))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Returns the template's tool dialect under a format; it is probed once. */
+    ToolDialect dialect(ToolFormat format) {
+        return dialects.computeIfAbsent(format, any -> ToolDialect.of(format, this::text));
+    }
+
+    TurnMarkers markers() {
+        TurnMarkers known = markers;
+        if (known == null) {
+            known = TurnMarkers.of(
+                    chat -> text(chat, Prompts.DAY), defaults.path("bos_token").asText());
+            markers = known;
+        }
+        return known;
+    }
+
+    /** Renders a chat with the current date, as transformers does. */
+    public String text(ObjectNode chat) {
+        return text(chat, Clock.system(ZoneId.systemDefault()));
+    }
+
+    /**
+     * Renders a chat.
+     *
+     * @param chat {@code messages} and any other template variables, such as {@code tools} or
+     *     {@code add_generation_prompt}
+     * @param clock supplies the date to templates that print it
+     * @throws RunException if the messages are missing, or the template rejects them
+     */
+    public String text(ObjectNode chat, Clock clock) {
+        ObjectNode variables = defaults.deepCopy();
+        variables.setAll(chat);
+        variables.set(MESSAGES, Messages.rendered(chat.path(MESSAGES)));
+        return template(chat).render(variables, clock);
+    }
+
+    private Template template(ObjectNode chat) {
+        String name = chat.hasNonNull(TOOLS) && sources.containsKey(FOR_TOOLS) ? FOR_TOOLS : DEFAULT;
+        @Nullable String source = sources.get(name);
+        if (source == null) {
+            throw RunException.input(
+                    "Cannot render a chat: the model's chat templates are %s (one must be named %s)",
+                    sources.keySet(), DEFAULT);
+        }
+        return templates.computeIfAbsent(name, unread -> Template.of(source));
+    }
+
+    /** Returns the variables that transformers passes to every template. */
+    private static ObjectNode defaults(Map<String, String> files) {
+        ObjectNode defaults = JsonNodeFactory.instance.objectNode();
+        DeclaredTokens.of(files).named().forEach(defaults::put);
+        defaults.putNull(TOOLS).putNull("documents").put("add_generation_prompt", false);
+        return defaults;
+    }
+}

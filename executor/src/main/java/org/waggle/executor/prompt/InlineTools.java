@@ -1,0 +1,138 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.waggle.common.episode.Chats;
+import org.waggle.executor.jinja.Template;
+
+/**
+ * Writes tools into the text of messages, for chat templates without tool support: definitions into the system message,
+ * calls into the assistant's, results into a user message.
+ *
+ * @param arguments key of a call's arguments
+ * @param before text before the JSON of a turn's first call
+ * @param between text between two calls
+ * @param after text after the last call
+ * @param result format string around a result
+ */
+record InlineTools(String arguments, String before, String between, String after, String result) {
+    static final InlineTools HERMES = new InlineTools(
+            ToolCalls.ARGUMENTS,
+            "<tool_call>\n",
+            "\n</tool_call>\n<tool_call>\n",
+            "\n</tool_call>",
+            "<tool_response>\n%s\n</tool_response>");
+    static final InlineTools LLAMA3_JSON = new InlineTools("parameters", "", "\n", "", "%s");
+
+    private static final String ROLE = "role";
+    private static final String CONTENT = "content";
+    private static final String MESSAGES = "messages";
+
+    /** JSON with Python's spacing, which is what models have seen in training. */
+    private static final Template JSON = Template.of("{{ value | tojson }}");
+
+    /** Returns the format in which a turn's calls are one JSON list. */
+    static InlineTools listed(String before, String after) {
+        return new InlineTools(ToolCalls.ARGUMENTS, before, ", ", after, "%s");
+    }
+
+    /** Returns a copy of the chat with only its calls as text. */
+    ObjectNode rewriteCalls(ObjectNode chat) {
+        ObjectNode rewritten = chat.deepCopy();
+        ArrayNode messages = rewritten.putArray(MESSAGES);
+        Messages.rendered(chat.path(MESSAGES)).forEach(message -> messages.add(withCalls((ObjectNode) message)));
+        return rewritten;
+    }
+
+    /** Returns a copy of the chat with its definitions, calls and results as text. */
+    ObjectNode rewrite(ObjectNode chat) {
+        ObjectNode rewritten = withoutDefinitions(chat);
+        if (!chat.path(ToolCalls.TOOLS).isEmpty()) {
+            append(system(rewritten.withArray(MESSAGES), ""), "\n\n", definitions(chat.path(ToolCalls.TOOLS)));
+        }
+        return rewritten;
+    }
+
+    /** As {@link #rewrite}, for a template that has no system role: the definitions begin the first message. */
+    ObjectNode rewriteWithoutSystemRole(ObjectNode chat) {
+        ObjectNode rewritten = withoutDefinitions(chat);
+        if (!chat.path(ToolCalls.TOOLS).isEmpty() && rewritten.path(MESSAGES).path(0) instanceof ObjectNode first) {
+            first.put(CONTENT, definitions(chat.path(ToolCalls.TOOLS)) + "\n\n" + content(first));
+        }
+        return rewritten;
+    }
+
+    /** Returns the leading system message, after inserting one with this content if there is none. */
+    static ObjectNode system(ArrayNode messages, String content) {
+        return messages.path(0).path(ROLE).asText().equals("system")
+                ? (ObjectNode) messages.get(0)
+                : messages.insertObject(0).put(ROLE, "system").put(CONTENT, content);
+    }
+
+    private ObjectNode withoutDefinitions(ObjectNode chat) {
+        ObjectNode rewritten = chat.deepCopy();
+        rewritten.remove(ToolCalls.TOOLS);
+        ArrayNode messages = rewritten.putArray(MESSAGES);
+        ArrayNode original = Messages.rendered(chat.path(MESSAGES));
+        List<String> results = new ArrayList<>();
+        for (int i = 0; i < original.size(); i++) {
+            ObjectNode message = (ObjectNode) original.get(i);
+            if (ToolCalls.isResult(message)) {
+                results.add(result.formatted(content(message)));
+            } else {
+                messages.add(withCalls(message));
+            }
+            // Consecutive results share a message, because many templates require alternating roles.
+            if (!results.isEmpty() && !ToolCalls.isResult(original.path(i + 1))) {
+                messages.addObject().put(ROLE, "user").put(CONTENT, String.join("\n", results));
+                results.clear();
+            }
+        }
+        return rewritten;
+    }
+
+    private ObjectNode withCalls(ObjectNode message) {
+        List<String> calls = new ArrayList<>();
+        for (JsonNode each : message.path(ToolCalls.CALLS)) {
+            JsonNode function = Chats.function(each);
+            ObjectNode written = message.objectNode()
+                    .put(ToolCalls.NAME, function.path(ToolCalls.NAME).asText());
+            written.set(
+                    arguments,
+                    function.hasNonNull(ToolCalls.ARGUMENTS)
+                            ? function.get(ToolCalls.ARGUMENTS)
+                            : message.objectNode());
+            calls.add(json(written));
+        }
+        if (!calls.isEmpty()) {
+            message.remove(ToolCalls.CALLS);
+            append(message, "\n", before + String.join(between, calls) + after);
+        }
+        return message;
+    }
+
+    private String definitions(JsonNode tools) {
+        StringBuilder text = new StringBuilder("These tools are available:\n<tools>\n");
+        tools.forEach(tool -> text.append(json(tool)).append('\n'));
+        return text + "</tools>\nTo call one, write:\n"
+                + "%s{\"name\": NAME, \"%s\": JSON_OBJECT}%s".formatted(before, arguments, after);
+    }
+
+    private static void append(ObjectNode message, String separator, String text) {
+        String content = content(message);
+        message.put(CONTENT, content.isEmpty() ? text : content + separator + text);
+    }
+
+    private static String content(JsonNode message) {
+        JsonNode content = message.path(CONTENT);
+        return content.isContainerNode() ? json(content) : content.asText();
+    }
+
+    static String json(JsonNode value) {
+        return JSON.render(JsonNodeFactory.instance.objectNode().set("value", value), Prompts.DAY);
+    }
+}

@@ -1,0 +1,82 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.failure.RunException;
+
+/**
+ * Normalizes chat messages for templates, as transformers 5 does. Datasets fill absent keys with null, and store
+ * reasoning under various names.
+ */
+final class Messages {
+    private static final String WEIGHT = "weight";
+    private static final String THINKING = "thinking";
+    private static final String REASONING = "reasoning_content";
+
+    /** Keys that may hold a message's reasoning; the first non-null one is used. */
+    private static final List<String> NAMES = List.of(REASONING, THINKING, "reasoning");
+
+    private Messages() {}
+
+    /** Whether a message has {@code weight: 0}, by which OpenAI's fine-tuning format excludes a turn from the loss. */
+    static boolean isMasked(JsonNode message) {
+        return weight(message) == 0;
+    }
+
+    /** Validates the weights and tool calls of messages. */
+    static void validate(JsonNode messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            JsonNode message = messages.get(i);
+            if (weight(message) != 0 && weight(message) != 1) {
+                throw RunException.input(
+                        "Invalid weight of message %d: %s (must be 0 or 1)", i + 1, message.get(WEIGHT));
+            }
+            ToolCalls.validate(message, i + 1);
+        }
+    }
+
+    private static double weight(JsonNode message) {
+        return message.hasNonNull(WEIGHT) ? message.get(WEIGHT).asDouble(Double.NaN) : 1;
+    }
+
+    /**
+     * Returns a normalized copy of the messages.
+     *
+     * @throws RunException if they are not a list, or one has no role
+     */
+    static ArrayNode rendered(JsonNode messages) {
+        if (!messages.isArray()) {
+            throw RunException.input("Invalid messages: %s (must be a list of messages)", messages);
+        }
+        ArrayNode rendered = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode message : messages) {
+            if (!message.path("role").isTextual()) {
+                throw RunException.input("Invalid messages: %s (a message must have a role)", message);
+            }
+            rendered.add(rendered((ObjectNode) message));
+        }
+        return rendered;
+    }
+
+    /**
+     * Unifies the reasoning keys and drops nulls, which a template would treat as present, print as "None" or fail to
+     * take the length of.
+     */
+    private static ObjectNode rendered(ObjectNode message) {
+        Optional<JsonNode> reasoning =
+                NAMES.stream().filter(message::hasNonNull).map(message::get).findFirst();
+        ObjectNode rendered = JsonNodeFactory.instance.objectNode();
+        reasoning.ifPresent(said -> rendered.set(THINKING, said));
+        message.properties().forEach(field -> {
+            if (!field.getValue().isNull()) {
+                rendered.set(field.getKey(), field.getValue());
+            }
+        });
+        reasoning.ifPresent(said -> rendered.set(REASONING, said));
+        return rendered;
+    }
+}

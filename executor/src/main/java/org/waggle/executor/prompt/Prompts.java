@@ -1,0 +1,405 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EncoderInput;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.ToolFormat;
+import org.waggle.executor.tokenizer.EncodedTexts;
+import org.waggle.executor.tokenizer.EncoderFormat;
+import org.waggle.executor.tokenizer.Json;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.Passage;
+import org.waggle.executor.tokenizer.ReservedExtra;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/** Formats and tokenizes problems for a model. Every prompt is built here. */
+public final class Prompts {
+    /**
+     * The fixed date given to chat templates, so that training and evaluation do not depend on when and where they run.
+     * It is the fallback date of Llama 3.2's template.
+     */
+    public static final Clock DAY = Clock.fixed(Instant.parse("2024-07-26T00:00:00Z"), ZoneOffset.UTC);
+
+    /** Key in {@link Problem#extra} for the completion's messages as JSON, if they hold more than text. */
+    public static final String REPLY = ReservedExtra.REPLY;
+
+    private static final String MESSAGES = "messages";
+    private static final String GENERATION = "add_generation_prompt";
+
+    private final Tokenizer tokenizer;
+    private final Optional<ChatTemplate> template;
+    private final PromptRecipe recipe;
+    private final Optional<PromptRecipe.Chat> settings;
+    private final Map<String, JsonNode> variables = new TreeMap<>();
+    private final Clock clock;
+    private final Optional<Pooling> pooling;
+    private final Optional<EncoderFormat> encoder;
+
+    /**
+     * Creates a prompt formatter with the date {@link #DAY}.
+     *
+     * @param template the model's chat template, if it has one
+     * @param recipe how plain-text prompts are formatted
+     * @throws RunException if the recipe requires chat formatting and the model has no template
+     */
+    public Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, PromptRecipe recipe) {
+        this(tokenizer, template, recipe, DAY, Optional.empty(), Optional.empty());
+    }
+
+    private Prompts(
+            Tokenizer tokenizer,
+            Optional<ChatTemplate> template,
+            PromptRecipe recipe,
+            Clock clock,
+            Optional<Pooling> pooling,
+            Optional<EncoderFormat> encoder) {
+        this.encoder = encoder;
+        this.pooling = pooling;
+        this.recipe = recipe;
+        this.clock = clock;
+        this.tokenizer = tokenizer;
+        this.template = template;
+        this.settings = recipe instanceof PromptRecipe.Chat chat ? Optional.of(chat) : Optional.empty();
+        settings.ifPresent(chat -> {
+            template();
+            chat.variables().forEach((name, json) -> variables.put(name, Json.tree(json, "variable " + name)));
+        });
+    }
+
+    /** Returns a copy that uses the current date, for user queries rather than training. */
+    public Prompts today() {
+        return new Prompts(tokenizer, template, recipe, Clock.system(ZoneId.systemDefault()), pooling, encoder);
+    }
+
+    /** Returns the prompts of a reward model, which reads a problem and its completion as one text, to its end. */
+    public Prompts pooled(Pooling rule) {
+        return new Prompts(tokenizer, template, recipe, clock, Optional.of(rule), Optional.empty());
+    }
+
+    /** Returns the prompts of an encoder, which reads a conversation as a {@link Transcript}. */
+    public Prompts encoded(EncoderFormat format) {
+        return new Prompts(tokenizer, template, recipe, clock, Optional.empty(), Optional.of(format));
+    }
+
+    /** Whether the model is an encoder, which has one score for a whole input and none for its steps. */
+    public boolean isEncoder() {
+        return encoder.isPresent();
+    }
+
+    /** Returns whether the chat template reads the clock when it renders a problem. */
+    public boolean askForDay(Problem problem) {
+        return usesTemplate(problem) && asksForDay(chat(problem));
+    }
+
+    /** Returns the template variable that overrides the date, if there is one. */
+    public Optional<String> variableOfDay(Problem problem) {
+        return template().optional().stream()
+                .filter(name -> !asksForDay(chat(problem).put(name, "")))
+                .findFirst();
+    }
+
+    private boolean asksForDay(ObjectNode chat) {
+        AskedClock asked = new AskedClock(clock);
+        template().text(withTools(chat), asked);
+        return asked.isAsked();
+    }
+
+    /** The model's tokenizer. */
+    public Tokenizer tokenizer() {
+        return tokenizer;
+    }
+
+    /** Returns the model's chat template, or throws if it has none. */
+    public ChatTemplate template() {
+        return template.orElseThrow(() -> RunException.input(
+                "Cannot render a chat: the model has no chat template, neither in %s nor in %s (use plain prompts)",
+                ChatTemplate.FILE, Tokenizer.CONFIG_FILE));
+    }
+
+    /** Returns the token ids of a problem's formatted prompt, [prompt tokens]. */
+    public int[] tokens(Problem problem) {
+        if (isEncoder()) {
+            return reply(problem, "").get(0).tokens();
+        }
+        int[] ids = isChat(problem) ? tokenizer.encode(text(problem)) : standalone(problem, "");
+        return LengthLimit.of(problem).map(limit -> limit.cutPrompt(ids)).orElse(ids);
+    }
+
+    private int[] standalone(Problem problem, String completion) {
+        int[] ids = tokenizer.encodeSequence(problem.prompt() + completion);
+        return trains(problem, ReservedExtra.VERBATIM)
+                ? ids
+                : tokenizer.specialTokens().withOneBos(ids);
+    }
+
+    /** Splits a sequence as a reward model reads it; empty for a language model. */
+    public Optional<List<Passage>> scored(MaskedTokens sequence) {
+        int[] ids = sequence.ids();
+        return encoder.map(format -> format.passages(new EncodedTexts(ids, new int[ids.length], new int[ids.length])))
+                .or(() -> pooling.map(rule -> rule.passages(Arrays.copyOf(ids, sequence.firstTrained()), ids)));
+    }
+
+    /** Returns a problem's formatted prompt as text. */
+    public String text(Problem problem) {
+        return isChat(problem) ? Prefill.rendered(chat(problem), this::render) : problem.prompt();
+    }
+
+    /** Returns a problem and its completion as passages, of which only the completion is trained. */
+    public List<Passage> reply(Problem problem, String text) {
+        if (encoder.isPresent()) {
+            return encoder.get().passages(encoderInput(encoder.get().input(), problem, text));
+        }
+        if (pooling.isPresent()) {
+            return pooling.get().passages(tokens(problem), whole(problem, text));
+        }
+        if (!isChat(problem) || Prefill.isIn(problem.chat())) {
+            return plain(problem, text);
+        }
+        ArrayNode completion = completion(problem, text);
+        ObjectNode chat = chat(problem, completion);
+        int first = chat.path(MESSAGES).size() - completion.size();
+        return trained(chat, message -> message >= first);
+    }
+
+    /**
+     * Returns an SFT example as passages: every assistant turn is trained, unless its weight is 0 or
+     * {@link ReservedExtra#TRAINED} excludes it.
+     *
+     * @throws RunException if no turn is left
+     */
+    public List<Passage> conversation(Problem problem, String text) {
+        if (pooling.isPresent() || isEncoder()) {
+            return reply(problem, text);
+        }
+        if (trains(problem, ReservedExtra.WHOLE_TEXT)) {
+            int[] document = ended(tokens(problem));
+            return List.of(
+                    new Passage(Arrays.copyOf(document, 1), false),
+                    new Passage(Arrays.copyOfRange(document, 1, document.length), true));
+        }
+        if (!isChat(problem) || Prefill.isIn(problem.chat())) {
+            return plain(problem, text);
+        }
+        ArrayNode completion = completion(problem, text);
+        ObjectNode chat = chat(problem, completion);
+        JsonNode messages = chat.path(MESSAGES);
+        int first = trains(problem, ReservedExtra.COMPLETION_ONLY) ? messages.size() - completion.size() : 0;
+        return trained(chat, message -> message >= first && !Messages.isMasked(messages.get(message)));
+    }
+
+    private EncodedTexts encoderInput(EncoderInput input, Problem problem, String text) {
+        if (usesTemplate(problem)) {
+            int[] ids = whole(problem, text);
+            return new EncodedTexts(ids, new int[ids.length], new int[ids.length]);
+        }
+        ArrayNode messages = completion(problem, text);
+        String completion = Transcript.ofCompletion(messages);
+        return switch (input) {
+            case AUTO, PAIR -> tokenizer.encodePair(text(problem), completion);
+            case JOINED ->
+                tokenizer.encodePair(
+                        isChat(problem) ? render(chat(problem, messages)) : problem.prompt() + completion, "");
+            case COMPLETION -> tokenizer.encodePair(completion, "");
+        };
+    }
+
+    /** Tokenizes as TRL's RewardTrainer does: the rendered conversation, or the joined text with EOS. */
+    private int[] whole(Problem problem, String text) {
+        return isChat(problem)
+                ? tokenizer.encode(
+                        render(chat(problem, completion(problem, text)).put(GENERATION, false)))
+                : ended(standalone(problem, text));
+    }
+
+    private List<Passage> trained(ObjectNode chat, IntPredicate messages) {
+        List<Passage> passages = new Turns(tokenizer, this::render, chat).passages(messages);
+        if (passages.isEmpty()) {
+            throw RunException.input(
+                    "Cannot train on the conversation: it has no assistant turn with a weight above 0");
+        }
+        return passages;
+    }
+
+    /**
+     * Validates a problem's conversation and the completions stored with it.
+     *
+     * @throws RunException if a weight or tool call is malformed, or the chat template omits a tool call or result
+     */
+    public void validate(Problem problem) {
+        for (ObjectNode chat : storedChats(problem)) {
+            Messages.validate(chat.path(MESSAGES));
+            TemplateProbe.requireToolTurns(chat, this::render);
+        }
+    }
+
+    /** Describes the parts of a valid problem that the chat template omits, each with a remedy. */
+    public List<String> omitted(Problem problem) {
+        return omittedFrom(storedChats(problem));
+    }
+
+    /** As {@link #omitted}, once a completion follows the prompt: some templates then drop the system message. */
+    public List<String> omittedWhenCompleted(Problem problem) {
+        List<ObjectNode> chats = storedChats(problem);
+        if (chats.stream().allMatch(chat -> chat.path(GENERATION).asBoolean())) {
+            chats.forEach(
+                    chat -> chat.put(GENERATION, false).withArray(MESSAGES).add(message("assistant", "Yes")));
+        }
+        return omittedFrom(chats);
+    }
+
+    private List<String> omittedFrom(List<ObjectNode> chats) {
+        return chats.stream()
+                .flatMap(chat -> TemplateProbe.omittedContext(chat, this::render).stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<ObjectNode> storedChats(Problem problem) {
+        return Stream.of(REPLY, ReservedExtra.CHOSEN, ReservedExtra.REJECTED)
+                .map(key -> stored(problem, key))
+                .distinct()
+                .filter(completion -> usesTemplate(problem))
+                .map(completion -> chat(problem, completion).put(GENERATION, completion.isEmpty()))
+                .toList();
+    }
+
+    /**
+     * Returns a completion as messages. Prefers the stored ones if they end with this text, as they may hold reasoning
+     * or tool calls.
+     */
+    private static ArrayNode completion(Problem problem, String text) {
+        ArrayNode stored = stored(problem, REPLY);
+        JsonNode last = stored.path(stored.size() - 1);
+        String content = last.path("content").asText("");
+        return last.has("role") && (content.equals(text) || (content.isBlank() && text.isEmpty()))
+                ? stored
+                : stored.arrayNode().add(message("assistant", text));
+    }
+
+    private static ArrayNode stored(Problem problem, String key) {
+        JsonNode stored = ReservedExtra.json(problem, key);
+        ArrayNode messages = stored instanceof ArrayNode list ? list : JsonNodeFactory.instance.arrayNode();
+        return stored.isObject() ? messages.add(stored) : messages;
+    }
+
+    private List<Passage> plain(Problem problem, String text) {
+        String prompt = text(problem);
+        int[] completion =
+                Continuation.encode(tokenizer, prompt + text, prompt.length(), prompt.length() + text.length());
+        return List.of(new Passage(tokens(problem), false), new Passage(ended(completion), true));
+    }
+
+    /** Appends EOS unless it is there already. */
+    private int[] ended(int[] tokens) {
+        if (tokens.length > 0 && tokens[tokens.length - 1] == tokenizer.endOfSequence()) {
+            return tokens;
+        }
+        int[] ended = Arrays.copyOf(tokens, tokens.length + 1);
+        ended[tokens.length] = tokenizer.endOfSequence();
+        return ended;
+    }
+
+    private static boolean trains(Problem problem, String part) {
+        return part.equals(problem.extra().get(ReservedExtra.TRAINED));
+    }
+
+    boolean isChat(Problem problem) {
+        boolean isRaw = trains(problem, ReservedExtra.WHOLE_TEXT)
+                || trains(problem, ReservedExtra.CONTINUATION)
+                || trains(problem, ReservedExtra.VERBATIM);
+        return !isRaw && (!problem.chat().isEmpty() || (settings.isPresent() && !isRendered(problem)));
+    }
+
+    /** Whether a text prompt is the output of this model's chat template, which must not be applied twice. */
+    boolean isRendered(Problem problem) {
+        return settings.isPresent()
+                && problem.chat().isEmpty()
+                && template().markers().isRendered(problem.prompt());
+    }
+
+    boolean usesTemplate(Problem problem) {
+        return isChat(problem) && !usesTranscript();
+    }
+
+    /** A chat template yields one text, so an encoder can apply it only to joined input. */
+    private boolean usesTranscript() {
+        return encoder.isPresent() && (settings.isEmpty() || encoder.get().input() != EncoderInput.JOINED);
+    }
+
+    String render(ObjectNode chat) {
+        return usesTranscript() ? Transcript.ofChat(chat) : template().text(withTools(chat), clock);
+    }
+
+    private ObjectNode withTools(ObjectNode chat) {
+        return ToolDialect.appliesTo(chat, toolFormat()) ? dialect().rewrite().apply(chat) : chat;
+    }
+
+    /** Returns the format of tool definitions and tool calls in an episode. */
+    ToolDialect dialect() {
+        return template().dialect(toolFormat());
+    }
+
+    private ToolFormat toolFormat() {
+        return settings.map(PromptRecipe.Chat::toolFormat).orElse(ToolFormat.TEMPLATE);
+    }
+
+    /** Returns the template input for a problem's prompt, without a completion. */
+    ObjectNode chat(Problem problem) {
+        return chat(problem, JsonNodeFactory.instance.arrayNode());
+    }
+
+    private ObjectNode chat(Problem problem, ArrayNode completion) {
+        ObjectNode chat = problem.chat().isEmpty() ? asked(problem.prompt()) : parsed(problem.chat());
+        withSettings(chat).withArray(MESSAGES).addAll(completion);
+        return usesTranscript() ? chat : ToolCalls.normalize(chat, this::render);
+    }
+
+    /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
+    ObjectNode withSettings(ObjectNode chat) {
+        settings.filter(recipe -> !recipe.system().isEmpty() && !beginsWithSystem(chat))
+                .ifPresent(recipe -> chat.withArray(MESSAGES).insert(0, message("system", recipe.system())));
+        variables.forEach(chat::putIfAbsent);
+        chat.putIfAbsent(GENERATION, chat.booleanNode(true));
+        return chat;
+    }
+
+    private static ObjectNode asked(String prompt) {
+        ObjectNode chat = JsonNodeFactory.instance.objectNode();
+        chat.putArray(MESSAGES).add(message("user", prompt));
+        return chat;
+    }
+
+    private static ObjectNode message(String role, String content) {
+        return JsonNodeFactory.instance.objectNode().put("role", role).put("content", content);
+    }
+
+    private static ObjectNode parsed(Chat chat) {
+        if (Json.tree(chat.json(), "chat") instanceof ObjectNode object
+                && object.path(MESSAGES).isArray()) {
+            return object;
+        }
+        throw RunException.input("Invalid chat: %s (must be a JSON object with messages)", chat.json());
+    }
+
+    private static boolean beginsWithSystem(ObjectNode chat) {
+        return chat.path(MESSAGES).path(0).path("role").asText().equals("system");
+    }
+}

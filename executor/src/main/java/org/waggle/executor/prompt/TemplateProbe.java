@@ -1,0 +1,111 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.RunException;
+
+/**
+ * Finds the parts of a conversation that a chat template silently omits: each is replaced by a numbered marker, which
+ * must appear in the rendered text. Searching for the part itself would also match other messages that quote it.
+ */
+final class TemplateProbe {
+    private static final Pattern MARKER = Pattern.compile("waggleprobe\\d++x");
+    private static final String CONTENT = "content";
+    private static final String REASONING = "reasoning_content";
+    private static final String REMEDY =
+            "set the model's prompts.tool-format to hermes or llama3-json, or use a template with tool support";
+
+    private final ObjectNode chat;
+    private final ArrayNode messages;
+    private final Map<String, String> parts = new LinkedHashMap<>();
+
+    private TemplateProbe(ObjectNode original) {
+        chat = original.deepCopy();
+        messages = Messages.rendered(chat.path("messages"));
+        chat.set("messages", messages);
+    }
+
+    /** Throws a {@link RunException} if the template omits a tool call or result. The calls must be valid. */
+    static void requireToolTurns(ObjectNode chat, Function<ObjectNode, String> render) {
+        TemplateProbe probe = new TemplateProbe(chat);
+        for (int i = 0; i < probe.messages.size(); i++) {
+            probe.markTools((ObjectNode) probe.messages.get(i), i + 1);
+        }
+        List<String> omitted;
+        try {
+            omitted = probe.omitted(render);
+        } catch (RunException e) {
+            throw new RunException(
+                    e.kind(), "%s; the conversation has tool calls (%s)".formatted(e.getMessage(), REMEDY), e);
+        }
+        if (!omitted.isEmpty()) {
+            throw RunException.input(
+                    "Cannot render %s: the model's chat template leaves it out (%s)", omitted.get(0), REMEDY);
+        }
+    }
+
+    /**
+     * Describes what the template omits of system messages, the tool definitions, the text beside calls, and the last
+     * message's reasoning.
+     */
+    static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
+        TemplateProbe probe = new TemplateProbe(chat);
+        if (Chats.function(probe.chat.path(ToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
+            tool.put(ToolCalls.NAME, probe.marker("the tool definitions (%s)".formatted(REMEDY)));
+        }
+        if (probe.messages.path(probe.messages.size() - 1) instanceof ObjectNode last
+                && !last.path(REASONING).asText().isBlank()) {
+            String marker = probe.marker("the completion's reasoning (move it into the content to train on it)");
+            last.put(REASONING, marker).put("thinking", marker).put("reasoning", marker);
+        }
+        for (JsonNode message : probe.messages) {
+            String content = message.path(CONTENT).asText();
+            if (message.path("role").asText().equals("system") && !content.isBlank()) {
+                ((ObjectNode) message)
+                        .put(CONTENT, content + probe.marker("a system message (move it into a user message)"));
+            }
+            if (message.has(ToolCalls.CALLS) && !message.path(CONTENT).asText().isBlank()) {
+                ((ObjectNode) message)
+                        .put(CONTENT, probe.marker("the text beside a tool call (prompts.tool-format keeps it)"));
+            }
+        }
+        return probe.omitted(render);
+    }
+
+    private void markTools(ObjectNode message, int number) {
+        for (JsonNode call : message.path(ToolCalls.CALLS)) {
+            ObjectNode function = (ObjectNode) Chats.function(call);
+            String part = "the tool call of message " + number;
+            function.put(ToolCalls.NAME, marker(part));
+            ObjectNode arguments = message.objectNode().put("value", marker(part));
+            function.set(
+                    ToolCalls.ARGUMENTS,
+                    function.path(ToolCalls.ARGUMENTS).isTextual()
+                            ? message.textNode(arguments.toString())
+                            : arguments);
+        }
+        if (ToolCalls.isResult(message)) {
+            message.put(CONTENT, marker("the tool result of message " + number));
+        }
+    }
+
+    private String marker(String part) {
+        String marker = "waggleprobe" + parts.size() + "x";
+        parts.put(marker, part);
+        return marker;
+    }
+
+    private List<String> omitted(Function<ObjectNode, String> render) {
+        if (!parts.isEmpty()) {
+            MARKER.matcher(render.apply(chat)).results().forEach(found -> parts.remove(found.group()));
+        }
+        return List.copyOf(parts.values());
+    }
+}

@@ -1,0 +1,107 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.storage.Json;
+
+/** Adapts a chat to templates that take tools in a way of their own. Each method returns a copy. */
+final class ToolInputs {
+    static final String CALL_ID = "tool_call_id";
+
+    /** Mistral's templates refuse any other id. */
+    static final Predicate<String> IS_ID = Pattern.compile("[a-zA-Z0-9]{9}").asMatchPredicate();
+
+    /** From Phi-4-mini's model card. */
+    private static final String SYSTEM_WITH_TOOLS = "You are a helpful assistant with some tools.";
+
+    private ToolInputs() {}
+
+    /** SmolLM3's first template reads the definitions from {@code xml_tools}. */
+    static ObjectNode asXmlTools(ObjectNode chat) {
+        ObjectNode copy = chat.deepCopy();
+        return copy.has(Chats.TOOLS) ? copy.set("xml_tools", copy.get(Chats.TOOLS)) : copy;
+    }
+
+    /** Phi-4-mini's template reads them from the system message's {@code tools}, as JSON text. */
+    static ObjectNode inSystemMessage(ObjectNode chat) {
+        ObjectNode copy = chat.deepCopy();
+        ArrayNode functions = copy.arrayNode();
+        copy.path(Chats.TOOLS).forEach(tool -> functions.add(Chats.function(tool)));
+        if (!functions.isEmpty()) {
+            InlineTools.system(copy.withArray(Chats.MESSAGES), SYSTEM_WITH_TOOLS)
+                    .put(Chats.TOOLS, InlineTools.json(functions));
+        }
+        return copy;
+    }
+
+    /**
+     * Mistral's earlier templates write the system message before the last user message, but only while nothing follows
+     * that. An episode keeps its prompt, so the message must stay there in SFT too.
+     */
+    static ObjectNode systemInLastQuestion(ObjectNode chat) {
+        ObjectNode copy = chat.deepCopy();
+        ArrayNode messages = copy.withArray(Chats.MESSAGES);
+        if (hasText(messages.path(0), "system")) {
+            Json.elements(messages)
+                    .filter(message -> hasText(message, "user"))
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(last ->
+                            ((ObjectNode) last).put(Chats.CONTENT, text(messages.remove(0)) + "\n\n" + text(last)));
+        }
+        return copy;
+    }
+
+    private static boolean hasText(JsonNode message, String role) {
+        return message.path(Chats.ROLE).asText().equals(role)
+                && message.path(Chats.CONTENT).isTextual();
+    }
+
+    private static String text(JsonNode message) {
+        return message.path(Chats.CONTENT).asText();
+    }
+
+    /** Granite 3.0's template knows results only by the role {@code tool_response}. */
+    static ObjectNode asToolResponses(ObjectNode chat) {
+        ObjectNode copy = chat.deepCopy();
+        for (JsonNode message : copy.path(Chats.MESSAGES)) {
+            if (ToolCalls.isResult(message)) {
+                ((ObjectNode) message).put(Chats.ROLE, "tool_response");
+            }
+        }
+        return copy;
+    }
+
+    /** Mistral's templates need an id on every call and result. Those without a valid one are numbered in order. */
+    static ObjectNode withCallIds(ObjectNode chat) {
+        ObjectNode copy = chat.deepCopy();
+        Map<String, String> renamed = new HashMap<>();
+        int results = 0;
+        for (JsonNode message : copy.path(Chats.MESSAGES)) {
+            int number = results;
+            for (JsonNode call : message.path(ToolCalls.CALLS)) {
+                String given = call.path("id").asText("");
+                renamed.put(given, valid(given, number++));
+                if (call instanceof ObjectNode object) {
+                    object.put("id", renamed.get(given));
+                }
+            }
+            renamed.remove("");
+            if (ToolCalls.isResult(message)) {
+                String given = message.path(CALL_ID).asText("");
+                ((ObjectNode) message).put(CALL_ID, renamed.getOrDefault(given, valid(given, results++)));
+            }
+        }
+        return copy;
+    }
+
+    private static String valid(String id, int number) {
+        return IS_ID.test(id) ? id : String.format(Locale.ROOT, "call%05d", number % 100_000);
+    }
+}

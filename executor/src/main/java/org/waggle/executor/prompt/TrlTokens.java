@@ -1,0 +1,88 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.jinja.Template;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * Tokenizes as TRL's trainers do: a prompt and its completion as one text, whose completion starts where its tokens
+ * diverge from those of the prompt alone. A prompt and its completions are all strings, or all lists of messages.
+ *
+ * @param prompts the model's tokenizer and chat template
+ * @param variables the row's tools and other template variables
+ */
+public record TrlTokens(Prompts prompts, ObjectNode variables) {
+
+    /** Returns a prompt with its completion, all trained. A string gets EOS unless it ends with it. */
+    public MaskedTokens whole(JsonNode prompt, JsonNode completion) {
+        Tokenizer tokenizer = prompts.tokenizer();
+        if (prompt.isArray()) {
+            return MaskedTokens.trainedFrom(tokenizer.encode(prompts.render(chat(false, prompt, completion))), 0);
+        }
+        String eos = tokenizer.decodeVerbatim(new int[] {tokenizer.endOfSequence()});
+        String text = prompt.asText() + completion.asText();
+        return MaskedTokens.trainedFrom(tokenizer.encodeSequence(text.endsWith(eos) ? text : text + eos), 0);
+    }
+
+    /**
+     * Returns a conversation that trains the template's {@code generation} blocks, or else the assistant's turns.
+     *
+     * @throws RunException if the row is no conversation, or has no assistant turn
+     */
+    public MaskedTokens assistantTurns(JsonNode prompt, JsonNode completion) {
+        if (!prompt.isArray()) {
+            throw RunException.input("assistant-only-loss needs a conversation, and this row is text");
+        }
+        ObjectNode chat = chat(false, prompt, completion);
+        char mark = Turns.unused(prompts.render(chat));
+        String blocks = prompts.render(chat.deepCopy().put(Template.GENERATION_MARK, String.valueOf(mark)));
+        String marked =
+                blocks.indexOf(mark) >= 0 ? blocks : new Turns(prompts.tokenizer(), prompts::render, chat).marked(mark);
+        String[] spans = marked.split(String.valueOf(mark), -1);
+        if (spans.length == 1) {
+            throw RunException.input("assistant-only-loss needs an assistant turn, and this conversation has none");
+        }
+        BitSet trained = new BitSet();
+        int start = 0;
+        for (int i = 0; i < spans.length; i++) {
+            int end = start + spans[i].codePointCount(0, spans[i].length());
+            trained.set(start, end, i % 2 == 1);
+            start = end;
+        }
+        return prompts.tokenizer().encodeMasked(String.join("", spans), trained);
+    }
+
+    /** Masks the tokens that all sequences share with their prompt. */
+    public List<MaskedTokens> withoutPrompt(JsonNode prompt, List<MaskedTokens> sequences) {
+        int[] ids = prompt.isArray()
+                ? prompts.tokenizer().encode(prompts.render(chat(true, prompt)))
+                : prompts.tokenizer().encodeSequence(prompt.asText());
+        return withoutPrefix(ids, sequences);
+    }
+
+    /** Masks the tokens that all sequences share with a prefix. */
+    public static List<MaskedTokens> withoutPrefix(int[] prefix, List<MaskedTokens> sequences) {
+        int shared = sequences.stream()
+                .mapToInt(sequence -> Arrays.mismatch(prefix, sequence.ids()))
+                .filter(mismatch -> mismatch >= 0)
+                .reduce(prefix.length, Math::min);
+        return sequences.stream()
+                .map(sequence -> MaskedTokens.of(sequence.ids(), i -> i >= shared && sequence.mask()[i]))
+                .toList();
+    }
+
+    private ObjectNode chat(boolean opensTurn, JsonNode... parts) {
+        ObjectNode chat = variables.deepCopy().put("add_generation_prompt", opensTurn);
+        ArrayNode messages = chat.putArray("messages");
+        Stream.of(parts).forEach(part -> part.forEach(messages::add));
+        return prompts.withSettings(chat);
+    }
+}

@@ -1,0 +1,293 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.tokenizer.Passage;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * Locates the assistant turns in a rendered conversation, since chat templates do not mark them. A turn is the text
+ * that a message adds to its generation prompt. If a template renders a message differently when others follow, such as
+ * without its reasoning, the version in the full conversation is used.
+ *
+ * @param tokenizer tokenizes each segment separately, as during generation
+ * @param template renders a conversation
+ * @param chat the template input, ending with a completion
+ */
+record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectNode chat) {
+    private static final String MESSAGES = "messages";
+    private static final String GENERATION = "add_generation_prompt";
+    private static final String CONTENT = "content";
+    private static final int LONGEST_END = 100;
+    private static final char FIRST_PRIVATE = '\uE000';
+
+    /** A character range in the rendered conversation. */
+    private record Turn(int begin, int end) {}
+
+    /**
+     * Splits the conversation into context and assistant passages, starting with context.
+     *
+     * @param trained selects the assistant messages that count in the loss, by index from 0
+     * @throws RunException if a message cannot be located in the rendered text
+     */
+    List<Passage> passages(IntPredicate trained) {
+        JsonNode messages = chat.path(MESSAGES);
+        String whole = upTo(messages.size(), false);
+        List<Passage> passages = new ArrayList<>();
+        int done = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.path(i).path("role").asText().equals("assistant") && trained.test(i)) {
+                Turn turn = turn(whole, i);
+                if (turn.begin() < done || turn.end() < turn.begin()) {
+                    throw untold(i);
+                }
+                passages.add(new Passage(Continuation.encode(tokenizer, whole, done, turn.begin()), false));
+                addSaid(passages, Continuation.encode(tokenizer, whole, turn.begin(), turn.end()));
+                done = turn.end();
+            }
+        }
+        return passages;
+    }
+
+    /**
+     * Returns the conversation with a mark before and after each assistant turn. Each turn is written as it was when it
+     * was the last, so it keeps its reasoning, as in TRL's training templates.
+     */
+    String marked(char mark) {
+        JsonNode messages = chat.path(MESSAGES);
+        String whole = upTo(messages.size(), false);
+        StringBuilder text = new StringBuilder();
+        int done = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.path(i).path("role").asText().equals("assistant")) {
+                Turn turn = turn(whole, i);
+                if (turn.begin() < done || turn.end() < turn.begin()) {
+                    throw untold(i);
+                }
+                String context = whole.substring(done, turn.begin());
+                int end = turn.end() > turn.begin() ? turn.end() : endOfEmpty(whole, turn.begin(), i);
+                done = afterLineBreaks(whole, end, upTo(i + 1, false));
+                text.append(context).append(asLast(i, context, whole.substring(turn.begin(), done), mark));
+            }
+        }
+        return text.append(whole, done, whole.length()).toString();
+    }
+
+    /** A turn without content still has its end-of-turn token. */
+    private int endOfEmpty(String whole, int begin, int message) {
+        String mark = String.valueOf(unused(whole));
+        String other = new Turns(tokenizer, template, with(message, mark)).altered(message + 1, message);
+        return begin + ending(other.substring(other.lastIndexOf(mark) + 1), whole.substring(begin), message);
+    }
+
+    /** Includes the line breaks that follow a turn even when no message does. */
+    private static int afterLineBreaks(String whole, int end, String through) {
+        return whole.startsWith("\n", end) && through.startsWith(whole.substring(0, end + 1))
+                ? afterLineBreaks(whole, end + 1, through)
+                : end;
+    }
+
+    /** Restores what the template puts between a turn and its context only in the last turn, and marks the turn. */
+    private String asLast(int message, String context, String turn, char mark) {
+        String before = upTo(message, true);
+        String through = upTo(message + 1, false);
+        int found = through.lastIndexOf(context, through.length() - turn.length() - context.length());
+        if (!through.endsWith(turn) || !through.startsWith(before) || found < 0) {
+            return mark + turn + mark;
+        }
+        int begin = found + context.length();
+        int trained = Math.max(begin, before.length());
+        // The blank line of an empty reasoning block is one token, which the generation prompt starts.
+        if (through.startsWith("\n\n</think>", trained - 1)) {
+            trained++;
+        }
+        int end = through.startsWith(turn, begin) ? Math.max(trained, begin + turn.length()) : through.length();
+        return through.substring(begin, trained) + mark + through.substring(trained, end) + mark;
+    }
+
+    /** Adds an assistant turn. Template text after its last stop token, such as a line break, is added as context. */
+    private void addSaid(List<Passage> passages, int[] tokens) {
+        int end = tokens.length;
+        for (int i = 0; i < tokens.length; i++) {
+            if (tokenizer.ends(tokens[i])) {
+                end = i + 1;
+            }
+        }
+        passages.add(new Passage(Arrays.copyOf(tokens, end), true));
+        passages.add(new Passage(Arrays.copyOfRange(tokens, end, tokens.length), false));
+    }
+
+    private Turn turn(String whole, int message) {
+        String before = upTo(message, true);
+        String through = upTo(message + 1, false);
+        if (whole.startsWith(before) && whole.startsWith(through)) {
+            return new Turn(before.length(), through.length());
+        }
+        return rewritten(whole, before, through, message);
+    }
+
+    /**
+     * Locates a turn that renders differently in the full conversation than as the last message. Its content is the
+     * text that changes when the message is replaced. The end-of-turn text is included as far as both renderings agree.
+     */
+    private Turn rewritten(String whole, String before, String through, int message) {
+        Turns other = new Turns(tokenizer, template, with(message, String.valueOf(unused(whole))));
+        String otherWhole = other.altered(chat.path(MESSAGES).size(), message);
+        int begin = whole.startsWith(before)
+                ? before.length()
+                : withLeadingSpace(whole, commonPrefix(whole, otherWhole), before);
+        if (through.equals(whole)) {
+            return new Turn(beginningOfLast(whole, begin), whole.length());
+        }
+        int end = whole.length() - commonSuffix(whole, otherWhole);
+        if (end <= begin || whole.substring(begin, end).equals(" ")) {
+            // The template dropped all content, and an end-of-turn marker alone is not worth training on.
+            return new Turn(begin, begin);
+        }
+        int behind = commonSuffix(through, other.altered(message + 1, message));
+        String last = through.substring(0, through.length() - behind);
+        // Later text may also depend on this turn, such as the name of a tool that it calls.
+        if (commonSuffix(last.stripTrailing(), whole.substring(begin, end).stripTrailing()) == 0) {
+            throw untold(message);
+        }
+        return new Turn(begin, end + ending(through.substring(last.length()), whole.substring(end), message));
+    }
+
+    /** A space between the generation prompt and the content, as in Mistral's templates, is part of the first token. */
+    private static int withLeadingSpace(String whole, int content, String prompt) {
+        return whole.startsWith(" ", content - 1) && !prompt.endsWith(" ") ? content - 1 : content;
+    }
+
+    /**
+     * Returns the length in characters of the end-of-turn text, excluding anything that only ends a whole conversation.
+     */
+    private int ending(String behind, String rest, int message) {
+        int length = commonPrefix(behind, rest);
+        if (length == behind.length()) {
+            return length;
+        }
+        for (int i = Math.min(length, LONGEST_END); i > 0; i--) {
+            int[] tokens = tokenizer.encode(behind.substring(0, i));
+            if (tokens.length > 0 && tokenizer.ends(tokens[tokens.length - 1])) {
+                return i;
+            }
+        }
+        // Phi-3 ends a turn with a special token that only some folders list as EOS.
+        int[] shared = tokenizer.encode(behind.substring(0, length));
+        int[] first = Arrays.copyOf(shared, Math.min(1, shared.length));
+        String marker = tokenizer.decodeVerbatim(first);
+        if (!marker.isEmpty() && tokenizer.decode(first).isEmpty() && behind.startsWith(marker)) {
+            return marker.length();
+        }
+        throw untold(message);
+    }
+
+    /**
+     * Returns the start of the last turn, moved back if its content overlaps the template's own text, so that none is
+     * lost.
+     */
+    private int beginningOfLast(String whole, int begin) {
+        JsonNode messages = chat.path(MESSAGES);
+        // Whitespace is ignored: Qwen3.5's template changes it around reasoning.
+        String content = withoutWhitespace(
+                messages.path(messages.size() - 1).path(CONTENT).asText());
+        String text = withoutWhitespace(whole);
+        int from = withoutWhitespace(whole.substring(0, begin)).length();
+        if (text.indexOf(content, from) >= 0) {
+            return begin;
+        }
+        int earlier = text.lastIndexOf(content, from);
+        if (earlier < 0 || earlier + content.length() <= from) {
+            throw RunException.input(
+                    "Cannot locate the last assistant turn of a conversation: the model's chat template"
+                            + " omits part of it, such as its reasoning (use a template that keeps it)");
+        }
+        return nonWhitespace(whole).skip(earlier).findFirst().orElseThrow();
+    }
+
+    private static String withoutWhitespace(String text) {
+        StringBuilder kept = new StringBuilder();
+        nonWhitespace(text).forEach(index -> kept.append(text.charAt(index)));
+        return kept.toString();
+    }
+
+    /** Indices of the characters that are not whitespace. */
+    private static IntStream nonWhitespace(String text) {
+        return IntStream.range(0, text.length()).filter(index -> !Character.isWhitespace(text.charAt(index)));
+    }
+
+    /** Returns a copy of the conversation with one message replaced by the given assistant text. */
+    private ObjectNode with(int message, String said) {
+        ObjectNode other = chat.deepCopy();
+        ((ArrayNode) other.path(MESSAGES))
+                .set(
+                        message,
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("role", "assistant")
+                                .put(CONTENT, said));
+        return other;
+    }
+
+    /** Returns a character that does not occur in the text. */
+    static char unused(String text) {
+        char unused = FIRST_PRIVATE;
+        while (text.indexOf(unused) >= 0) {
+            unused++;
+        }
+        return unused;
+    }
+
+    private static RunException untold(int message) {
+        return RunException.input(
+                "Cannot locate the assistant tokens in message %d of a conversation: the model's chat template renders"
+                        + " it differently when more messages follow (train on single-turn conversations)",
+                message + 1);
+    }
+
+    /**
+     * Like {@link #upTo}, for a conversation with a replaced message, which may make the template reject later ones.
+     */
+    private String altered(int messages, int message) {
+        try {
+            return upTo(messages, false);
+        } catch (RunException e) {
+            throw untold(message);
+        }
+    }
+
+    private String upTo(int messages, boolean reply) {
+        ObjectNode part = chat.deepCopy();
+        ArrayNode kept = part.putArray(MESSAGES);
+        for (int i = 0; i < messages; i++) {
+            kept.add(chat.path(MESSAGES).path(i));
+        }
+        return template.apply(part.put(GENERATION, reply));
+    }
+
+    private static int commonPrefix(String a, String b) {
+        int length = 0;
+        while (length < Math.min(a.length(), b.length()) && a.charAt(length) == b.charAt(length)) {
+            length++;
+        }
+        return length;
+    }
+
+    private static int commonSuffix(String a, String b) {
+        int length = 0;
+        while (length < Math.min(a.length(), b.length())
+                && a.charAt(a.length() - 1 - length) == b.charAt(b.length() - 1 - length)) {
+            length++;
+        }
+        return length;
+    }
+}
