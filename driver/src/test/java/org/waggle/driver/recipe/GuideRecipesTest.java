@@ -22,6 +22,7 @@ class GuideRecipesTest {
     @ValueSource(
             strings = {
                 "guides/training",
+                "guides/evaluation",
                 "guides/datasets",
                 "guides/chat-templates",
                 "guides/rewards",

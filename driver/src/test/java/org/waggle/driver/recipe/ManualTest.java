@@ -3,24 +3,31 @@ package org.waggle.driver.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the links and the terminology of the Markdown pages. */
+/** Checks the links and the terminology of the Markdown pages, and the references to them in source code. */
 class ManualTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
+    private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/-]+\\.md(#[\\p{L}\\w-]+)?");
+    private static final Pattern SOURCE_FILE =
+            Pattern.compile("Dockerfile|.*\\.(java|py|cpp|sh|yaml|xml|toml|tpl|txt)");
+    private static final Pattern OUTPUT_FOLDER = Pattern.compile("\\..*|target|runs|build|dist|venv");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern TABLE = Pattern.compile("(?m)((?:^\\|.*\\n)++)");
     private static final Pattern CELL_BORDER = Pattern.compile("(?<!\\\\)\\|");
@@ -62,16 +69,29 @@ class ManualTest {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
             for (String link : find(LOCAL_LINK, page)) {
-                String[] parts = link.split("#", 2);
-                Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
-                if (!Files.exists(target)
-                        || (parts.length == 2 && !anchors(target).contains(parts[1]))) {
+                if (!resolves(link, page)) {
                     broken.add(page + ": " + link);
                 }
             }
         }
 
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void everyPageThatSourceCodeNamesExistsWithItsHeading() throws IOException {
+        Map<String, Path> named = new TreeMap<>();
+        for (Path source : sources(ROOT)) {
+            // Decodes leniently, because some test data is not UTF-8.
+            String text = new String(Files.readAllBytes(source), StandardCharsets.UTF_8);
+            PAGE_PATH.matcher(text).results().forEach(path -> named.put(path.group(), source));
+        }
+
+        assertThat(named.keySet())
+                .isNotEmpty()
+                .allSatisfy(path -> assertThat(resolves(path, ROOT.resolve("README.md")))
+                        .as("%s names %s", named.get(path), path)
+                        .isTrue());
     }
 
     @Test
@@ -105,12 +125,34 @@ class ManualTest {
 
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
-        for (String name : List.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs", "deploy", "helm")) {
+        for (String name :
+                List.of("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs", "deploy", "helm", "recipes")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(name))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
             }
         }
         return pages;
+    }
+
+    private static List<Path> sources(Path folder) throws IOException {
+        List<Path> sources = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(folder)) {
+            for (Path entry : entries.toList()) {
+                String name = entry.getFileName().toString();
+                if (Files.isDirectory(entry) && !OUTPUT_FOLDER.matcher(name).matches()) {
+                    sources.addAll(sources(entry));
+                } else if (SOURCE_FILE.matcher(name).matches()) {
+                    sources.add(entry);
+                }
+            }
+        }
+        return sources;
+    }
+
+    private static boolean resolves(String link, Path page) throws IOException {
+        String[] parts = link.split("#", 2);
+        Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+        return Files.exists(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
     }
 
     /** Returns the anchors that GitHub generates, which numbers repeated headings. */
