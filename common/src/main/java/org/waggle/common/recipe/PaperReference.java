@@ -15,7 +15,7 @@ public final class PaperReference {
 
         Each row gives a paper's names in Waggle, the deviations from the paper, a command and the measured outcome.
         `./waggle methods NAME` prints the same, with all keys. To pick one, see
-        [which method to try first](../guides/methods/choosing.md).
+        [which method to try first](../guides/methods/README.md).
 
         Most measurements train tiny models on synthetic tasks. They show that a method works, or fails, at that scale, and
         neither confirm nor refute a paper's results on large models.

@@ -57,7 +57,7 @@ class GuideExamplesTest {
     static List<Path> guides() throws IOException {
         try (Stream<Path> files = Files.list(GUIDES.resolve("methods"))) {
             return Stream.concat(files, Stream.of(GUIDES.resolve("agents/methods.md")))
-                    .filter(file -> !file.endsWith("README.md") && !file.endsWith("choosing.md"))
+                    .filter(file -> !file.endsWith("README.md"))
                     .sorted()
                     .toList();
         }

@@ -9,4 +9,4 @@ deviations: >-
   sampler.
 command: ./waggle compare recipes/arms/best-of-majority.yaml
 outcome: Unlike best-of-N it does not degrade as N grows, but with this weak reward model majority voting beats both.
-results: results/reward-hacking.md#best-of-majority
+results: results/reward-modeling.md#best-of-majority

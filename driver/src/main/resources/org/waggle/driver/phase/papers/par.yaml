@@ -8,4 +8,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/par.yaml
 outcome: >-
   It keeps more entropy than raw scores; its gain in gold reward is within the noise.
-results: results/reward-hacking.md#policies-against-a-learned-reward
+results: results/reward-modeling.md#policies-against-a-learned-reward

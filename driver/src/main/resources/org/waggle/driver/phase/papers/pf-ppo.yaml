@@ -9,4 +9,4 @@ deviations: >-
 command: ./waggle compare recipes/arms/pf-ppo.yaml
 outcome: >-
   In a run long enough to overoptimize, the best-and-random filter keeps more gold reward; best-and-worst does not.
-results: results/reward-hacking.md#policies-against-a-learned-reward
+results: results/reward-modeling.md#policies-against-a-learned-reward

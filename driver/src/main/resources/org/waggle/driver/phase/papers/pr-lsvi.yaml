@@ -11,4 +11,4 @@ command: >-
   ./waggle compare recipes/arms/pr-lsvi.yaml
 outcome: >-
   The query rule halves the oracle's calls at a similar reward; the gain over a frozen reward model is within the noise.
-results: results/reward-hacking.md#label-queries
+results: results/reward-modeling.md#label-queries

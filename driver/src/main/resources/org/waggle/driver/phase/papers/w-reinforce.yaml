@@ -10,4 +10,4 @@ command: |-
   ./waggle compare recipes/arms/w-reinforce.yaml
 outcome: >-
   Incorrect completions alone suffice to learn, but no variant beats GRPO's pass@k on prompts with one correct answer.
-results: results/selection.md#w-reinforce
+results: results/rl-methods.md#w-reinforce

@@ -10,4 +10,4 @@ deviations: >-
 command: ./waggle train recipes/testbeds/directional.yaml
 outcome: >-
   The weight in the prompt steers the length of completions, with rule-based rewards.
-results: results/testbeds.md#directional-preference-alignment
+results: results/rl-methods.md#directional-preference-alignment

@@ -8,4 +8,4 @@ deviations: Screens are grids of characters, as image inputs are not supported.
 command: ./waggle compare recipes/arms/gui-g1.yaml
 outcome: >-
   IoU alone inflates the boxes, and the full reward prevents most of that. Its loss does not beat GRPO's.
-results: results/testbeds.md#gui-g1
+results: results/rl-methods.md#gui-g1
