@@ -67,7 +67,7 @@ class ChartIT {
 
     @Test
     void helmFindsNothingToComplainOf() {
-        LintResult result = new Helm(Chart.FOLDER).lint().strict().call();
+        LintResult result = new Helm(HelmChart.FOLDER).lint().strict().call();
         assertThat(result.getMessages()).allMatch(message -> message.startsWith("[INFO]"));
         assertThat(result.isFailed()).isFalse();
     }
@@ -75,11 +75,11 @@ class ChartIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theOperatorKnowsEveryField(boolean everything) throws IOException {
-        String values = everything ? EVERYTHING : Chart.LEAST;
-        JsonNode one = Chart.of(folder, values).object("SparkApplication", "first");
+        String values = everything ? EVERYTHING : HelmChart.LEAST;
+        JsonNode one = HelmChart.of(folder, values).object("SparkApplication", "first");
         assertThat(OperatorSchema.of("sparkapplications").objections(one)).isEmpty();
         JsonNode scheduled =
-                Chart.of(folder, values, "schedule.cron=0 3 * * *").object("ScheduledSparkApplication", "first");
+                HelmChart.of(folder, values, "schedule.cron=0 3 * * *").object("ScheduledSparkApplication", "first");
         assertThat(OperatorSchema.of("scheduledsparkapplications").objections(scheduled))
                 .isEmpty();
         assertThat(scheduled.withObject("/spec/template").<JsonNode>without("arguments"))
@@ -89,7 +89,7 @@ class ChartIT {
 
     @Test
     void aFieldThatTheOperatorLacksWouldBeSeen() throws IOException {
-        JsonNode application = Chart.of(folder, Chart.LEAST).object("SparkApplication", "first");
+        JsonNode application = HelmChart.of(folder, HelmChart.LEAST).object("SparkApplication", "first");
         ((ObjectNode) application.at("/spec")).put("restarts", 1);
         assertThat(OperatorSchema.of("sparkapplications").objections(application))
                 .singleElement()
@@ -104,8 +104,8 @@ class ChartIT {
     @ValueSource(strings = {"driver", "executor"})
     void podTemplatesAreSoundPods(String role) throws IOException {
         OperatorSchema spec = OperatorSchema.of("sparkapplications").part("spec");
-        for (String values : List.of(Chart.LEAST, EVERYTHING)) {
-            Chart chart = Chart.of(folder, values);
+        for (String values : List.of(HelmChart.LEAST, EVERYTHING)) {
+            HelmChart chart = HelmChart.of(folder, values);
             JsonNode pod = chart.application().at("/%s/template/spec".formatted(role));
             List<String> objections =
                     new ArrayList<>(spec.part(role, "podSecurityContext").objections(pod.at("/securityContext")));
@@ -125,7 +125,7 @@ class ChartIT {
     @ParameterizedTest
     @ValueSource(strings = {"driver", "executor"})
     void podsMayDoNothingThatTheyNeedNot(String role) throws IOException {
-        Chart chart = Chart.of(folder, Chart.LEAST);
+        HelmChart chart = HelmChart.of(folder, HelmChart.LEAST);
         JsonNode pod = chart.application().at("/%s/template/spec".formatted(role));
         assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
         assertThat(pod.at("/securityContext/runAsUser").asInt()).isEqualTo(185);
@@ -144,16 +144,16 @@ class ChartIT {
                 "spark.network.crypto.enabled", "true",
                 "spark.network.crypto.saslFallback", "false",
                 "spark.io.encryption.enabled", "true");
-        Chart chart = Chart.of(folder, Chart.LEAST);
+        HelmChart chart = HelmChart.of(folder, HelmChart.LEAST);
         expected.forEach((key, value) -> assertThat(chart.conf(key)).isEqualTo(value));
-        Chart open = Chart.of(
-                folder, Chart.LEAST, "security.authentication.enabled=false", "security.encryption.enabled=false");
+        HelmChart open = HelmChart.of(
+                folder, HelmChart.LEAST, "security.authentication.enabled=false", "security.encryption.enabled=false");
         expected.forEach((key, value) -> assertThat(open.conf(key)).isEmpty());
     }
 
     @Test
     void anExistingSecretIsAFileOfBothAndInNoSpecification() throws IOException {
-        Chart chart = Chart.of(folder, EVERYTHING);
+        HelmChart chart = HelmChart.of(folder, EVERYTHING);
         assertThat(chart.conf("spark.authenticate.secret.file")).isEqualTo("/etc/waggle/auth/secret");
         for (String role : List.of("driver", "executor")) {
             assertThat(chart.container(role).at("/volumeMounts").findValuesAsText("mountPath"))
@@ -165,7 +165,7 @@ class ChartIT {
 
     @Test
     void onlyTheDriverMayAskTheApiServerAndOnlyForWhatSparkDoes() throws IOException {
-        Chart chart = Chart.of(folder, Chart.LEAST);
+        HelmChart chart = HelmChart.of(folder, HelmChart.LEAST);
         JsonNode binding = chart.object("RoleBinding", "first-driver");
         assertThat(binding.at("/subjects")).hasSize(1);
         assertThat(binding.at("/subjects/0/name").asText())
@@ -180,7 +180,7 @@ class ChartIT {
 
     @Test
     void networkPoliciesChooseThePodsThatTheTemplatesLabel() throws IOException {
-        Chart chart = Chart.of(folder, EVERYTHING);
+        HelmChart chart = HelmChart.of(folder, EVERYTHING);
         for (String role : List.of("driver", "executor")) {
             JsonNode policy = chart.object("NetworkPolicy", "first-" + role).at("/spec");
             JsonNode labels = chart.application().at("/%s/template/metadata/labels".formatted(role));
@@ -193,7 +193,7 @@ class ChartIT {
             assertThat(policy.toString().contains("4040")).isEqualTo(role.equals("driver"));
             assertThat(policy.toString().contains("6443")).isEqualTo(role.equals("driver"));
         }
-        assertThat(Chart.of(folder, Chart.LEAST)
+        assertThat(HelmChart.of(folder, HelmChart.LEAST)
                         .object("NetworkPolicy", "first-driver")
                         .toString())
                 .doesNotContain("4040");
@@ -201,7 +201,7 @@ class ChartIT {
 
     @Test
     void gpusAndSizesReachSpark() throws IOException {
-        Chart chart = Chart.of(folder, EVERYTHING);
+        HelmChart chart = HelmChart.of(folder, EVERYTHING);
         assertThat(chart.conf("spark.executor.resource.gpu.amount")).isEqualTo("1");
         assertThat(chart.conf("spark.task.resource.gpu.amount")).isEqualTo("0.5");
         assertThat(chart.conf("spark.executor.resource.gpu.vendor")).isEqualTo("nvidia.com");
@@ -219,11 +219,11 @@ class ChartIT {
     @Test
     void executorsHaveTheTimeToLeaveThatTheValuesSay() throws IOException {
         String key = "spark.kubernetes.executor.terminationGracePeriodSeconds";
-        assertThat(Chart.of(folder, Chart.LEAST).conf(key)).isEqualTo("60s");
-        assertThat(Chart.of(folder, Chart.LEAST, "executor.terminationGracePeriodSeconds=300")
+        assertThat(HelmChart.of(folder, HelmChart.LEAST).conf(key)).isEqualTo("60s");
+        assertThat(HelmChart.of(folder, HelmChart.LEAST, "executor.terminationGracePeriodSeconds=300")
                         .conf(key))
                 .isEqualTo("300s");
-        assertThat(Chart.of(folder, Chart.LEAST + "sparkConf: {%s: 90s}\n".formatted(key))
+        assertThat(HelmChart.of(folder, HelmChart.LEAST + "sparkConf: {%s: 90s}\n".formatted(key))
                         .conf(key))
                 .isEqualTo("90s");
     }
@@ -232,12 +232,12 @@ class ChartIT {
     void theRecipeArrivesAsItWas() throws IOException {
         String recipe = Files.readString(Path.of("../recipes/arithmetic-grpo.yaml"));
         Path file = Files.writeString(folder.resolve("recipe.yaml"), recipe);
-        String rendered = new Helm(Chart.FOLDER)
+        String rendered = new Helm(HelmChart.FOLDER)
                 .template()
                 .withName("first")
                 .withKubeVersion("1.33.0")
                 .withValuesFile(
-                        Files.writeString(folder.resolve("values.yaml"), Chart.LEAST.replaceAll("recipe:.*\n", "")))
+                        Files.writeString(folder.resolve("values.yaml"), HelmChart.LEAST.replaceAll("recipe:.*\n", "")))
                 .setFile("recipe.text", file)
                 .call();
         Iterable<Object> documents = new Yaml().loadAll(rendered);
@@ -249,13 +249,13 @@ class ChartIT {
 
     @Test
     void theNotesSayWhatToTypeAndWarnOfWhatIsOff() throws IOException {
-        String notes = new Helm(Chart.FOLDER)
+        String notes = new Helm(HelmChart.FOLDER)
                 .install()
                 .clientOnly()
                 .withKubeVersion("1.33.0")
                 .withName("first")
                 .withNamespace("training")
-                .withValuesFile(Files.writeString(folder.resolve("values.yaml"), Chart.LEAST))
+                .withValuesFile(Files.writeString(folder.resolve("values.yaml"), HelmChart.LEAST))
                 .set("networkPolicy.enabled", "false")
                 .call()
                 .getOutput();
@@ -267,7 +267,7 @@ class ChartIT {
 
     @Test
     void logsAreTheCommandsOwn() throws IOException {
-        assertThat(Chart.FOLDER.resolve("files/log4j2-text.properties"))
+        assertThat(HelmChart.FOLDER.resolve("files/log4j2-text.properties"))
                 .hasSameTextualContentAs(Path.of("../driver/src/main/resources/log4j2-waggle.properties"));
     }
 
@@ -290,7 +290,7 @@ class ChartIT {
             executor.dynamic.min=9,executor.dynamic.enabled=true | Invalid executor.dynamic.min: 9 (must be <= max, 4)
             """)
     void whatCannotWorkIsRefusedByItsName(String settings, String message) {
-        assertThatThrownBy(() -> Chart.of(folder, Chart.LEAST, settings.split(",(?=executor|logs)")))
+        assertThatThrownBy(() -> HelmChart.of(folder, HelmChart.LEAST, settings.split(",(?=executor|logs)")))
                 .hasMessageContaining(message);
     }
 
@@ -303,14 +303,14 @@ class ChartIT {
             env: {DB_PASSWORD: abc}                           | Invalid setting DB_PASSWORD: looks like a secret
             """)
     void noSettingIsSaidTwiceAndNoSecretInTheOpen(String values, String message) {
-        assertThatThrownBy(() -> Chart.of(folder, Chart.LEAST + values)).hasMessageContaining(message);
+        assertThatThrownBy(() -> HelmChart.of(folder, HelmChart.LEAST + values)).hasMessageContaining(message);
     }
 
     @Test
     void valuesAndTheirSchemaNameTheSame() throws IOException {
         var schema = new ObjectMapper()
-                .readTree(Chart.FOLDER.resolve("values.schema.json").toFile());
-        Map<String, Object> values = new Yaml().load(Files.readString(Chart.FOLDER.resolve("values.yaml")));
+                .readTree(HelmChart.FOLDER.resolve("values.schema.json").toFile());
+        Map<String, Object> values = new Yaml().load(Files.readString(HelmChart.FOLDER.resolve("values.yaml")));
         assertThat(paths(schema))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(keys("", values), Stream.of("/global")).toList());

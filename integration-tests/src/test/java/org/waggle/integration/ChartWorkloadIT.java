@@ -86,7 +86,7 @@ class ChartWorkloadIT {
 
     @Test
     void rewardCodeReachesEveryPodUnchanged() throws IOException {
-        Chart chart = Chart.of(folder, withRecipe("""
+        HelmChart chart = HelmChart.of(folder, withRecipe("""
                 recipe:
                   text: "name: first"
                   files:
@@ -106,7 +106,7 @@ class ChartWorkloadIT {
 
     @Test
     void onlyTheDriverGetsTheTokenAndTheCacheClaim() throws IOException {
-        Chart chart = chart("hubToken.secret=hub", "storage.modelCache.claim=models");
+        HelmChart chart = chart("hubToken.secret=hub", "storage.modelCache.claim=models");
         assertThat(variable(chart, "driver", "HF_TOKEN").at("/valueFrom/secretKeyRef"))
                 .hasToString("{\"name\":\"hub\",\"key\":\"token\"}");
         String home = variable(chart, "driver", "HF_HOME").at("/value").asText();
@@ -125,7 +125,7 @@ class ChartWorkloadIT {
         "storage.modelCache=null, 20Gi, 4Gi"
     })
     void modelsAreSizedApartFromTemporaryFiles(String setting, String models, String tmp) throws IOException {
-        Chart chart = chart(setting);
+        HelmChart chart = chart(setting);
         for (String role : ROLES) {
             assertThat(variable(chart, role, "HF_HOME").at("/value").asText()).startsWith(WORK + "/");
             assertThat(volume(chart, role, WORK).at("/emptyDir/sizeLimit").asText())
@@ -175,25 +175,25 @@ class ChartWorkloadIT {
         assertThatThrownBy(() -> chart(settings.split(" "))).hasMessageContaining(message);
     }
 
-    private Chart chart(String... settings) throws IOException {
-        return Chart.of(folder, Chart.LEAST, settings);
+    private HelmChart chart(String... settings) throws IOException {
+        return HelmChart.of(folder, HelmChart.LEAST, settings);
     }
 
     private JsonNode scheduled(String values) throws IOException {
-        return Chart.of(folder, withRecipe(values), "schedule.cron=0 3 * * *")
+        return HelmChart.of(folder, withRecipe(values), "schedule.cron=0 3 * * *")
                 .object("ScheduledSparkApplication", "first")
                 .at("/spec/template");
     }
 
     private static String withRecipe(String values) {
-        return Chart.LEAST.replaceAll("recipe:.*\n", "") + values;
+        return HelmChart.LEAST.replaceAll("recipe:.*\n", "") + values;
     }
 
-    private static JsonNode variable(Chart chart, String role, String name) {
+    private static JsonNode variable(HelmChart chart, String role, String name) {
         return entry(chart.container(role).at("/env"), "name", name);
     }
 
-    private static JsonNode volume(Chart chart, String role, String path) {
+    private static JsonNode volume(HelmChart chart, String role, String path) {
         JsonNode mount = entry(chart.container(role).at("/volumeMounts"), "mountPath", path);
         return entry(
                 chart.application().path(role).at("/template/spec/volumes"),

@@ -26,7 +26,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -63,7 +63,7 @@ class DatasetFormatsIT {
                 """.formatted(task, reward, phases);
         Recipe recipe = new RecipeReader(
                         ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
-                        new RunSurroundings(storage, spark.getConf()))
+                        new RunResolutionContext(storage, spark.getConf()))
                 .read("test.yaml", yaml, List.of());
         return Datasets.opened(
                 spark,

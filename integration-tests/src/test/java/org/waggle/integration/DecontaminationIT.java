@@ -28,21 +28,22 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.validation.Consumers;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.task.Addition;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Unfit;
 
 /** Training problems that give held-out ones away. */
 @ExtendWith(SharedSpark.class)
 @Tag("slow")
 class DecontaminationIT {
     private static final Decontamination HALF = new Decontamination.NGrams(0.5, 8, "");
-    private static final Needs NOTHING = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>());
+    private static final RequiredColumns NOTHING =
+            new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>());
 
     private final JavaSparkContext spark =
             JavaSparkContext.fromSparkContext(SharedSpark.session().sparkContext());
@@ -68,12 +69,12 @@ class DecontaminationIT {
                 Map.of(),
                 heldOut,
                 100,
-                Unfit.DROP,
-                Unfit.REFUSE,
+                BadRowAction.DROP,
+                BadRowAction.REFUSE,
                 decontamination);
     }
 
-    private Task opened(Task task, Needs needs) {
+    private Task opened(Task task, RequiredColumns needs) {
         String data = folder.resolve("data-" + told.size()).toString();
         return Datasets.opened(spark, task, null, needs, new org.apache.hadoop.fs.Path(data), told::add);
     }
@@ -151,7 +152,8 @@ class DecontaminationIT {
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String benchmark = file("benchmark.csv", Stream.of("id,question", "1," + words(0, 9)));
         String trained = file("train.txt", Stream.of("Hello! " + measured, words(0, 9) + " yes", "clean"));
-        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE);
+        RequiredColumns needs =
+                new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE);
 
         Task task =
                 opened(dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, benchmark)), needs);
@@ -190,7 +192,8 @@ class DecontaminationIT {
         Task sums = new Addition(10, 99, 150, "Please tell me the sum of {a} and {b} now.", 20, 0);
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String trained = file("train.txt", Stream.of("Hello! " + measured, "clean"));
-        Needs needs = new Needs(false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE);
+        RequiredColumns needs = new RequiredColumns(
+                false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE);
 
         Task task = opened(new Asked(dataset(trained, new HeldOut.Share(0), HALF)), needs);
 

@@ -25,7 +25,7 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.StopSignal;
@@ -88,7 +88,7 @@ class DriverBytesIT {
                     recipe,
                     new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()),
                     "name: tiny\n");
-            Screen screen = new Screen(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
+            RunConsole screen = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
             new TrainingRun(spark, recipe, run, screen, StopSignal.never()).run();
 
             assertThat(watch.kept).hasSizeGreaterThanOrEqualTo(31);

@@ -32,7 +32,7 @@ class EncryptedClusterIT {
         setting(command, "spark.cores.max", "2");
         // Kubernetes' own way to give the secret is known to its master alone.
         setting(command, "spark.authenticate.secret", "0123456789abcdef");
-        Chart.of(folder, Chart.LEAST)
+        HelmChart.of(folder, HelmChart.LEAST)
                 .application()
                 .at("/sparkConf")
                 .properties()

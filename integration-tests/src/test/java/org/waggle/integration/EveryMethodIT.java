@@ -28,7 +28,7 @@ import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.flow.FlowPlugin;
@@ -147,7 +147,7 @@ class EveryMethodIT {
 
     /** Resolves the defaults first, so that the wrapped objective is the method's own. */
     private static String withRecordedLoss(JsonNode recipe) {
-        RunSurroundings around = new RunSurroundings(
+        RunResolutionContext around = new RunResolutionContext(
                 new Storage(new Configuration()),
                 SharedSpark.session().sparkContext().getConf());
         ObjectNode complete = yaml(new RecipeWriter(COMPONENTS)

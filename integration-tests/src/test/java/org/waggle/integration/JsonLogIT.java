@@ -60,7 +60,7 @@ class JsonLogIT {
         Configuration configuration = ConfigurationFactory.getInstance()
                 .getConfiguration(
                         new LoggerContext("test"),
-                        ConfigurationSource.fromUri(Chart.FOLDER
+                        ConfigurationSource.fromUri(HelmChart.FOLDER
                                 .resolve("files/log4j2-json.properties")
                                 .toUri()));
         configuration.initialize();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.observe.ObservedRun;
-import org.waggle.driver.observe.RunNumbers;
 import org.waggle.driver.spark.SparkSessions;
 
 /** What Prometheus and log collectors get from a Spark session that the plugin watches. */
@@ -58,10 +58,10 @@ class ObservedRunIT {
 
     @Test
     void prometheusReadsTheNewestNumbersOfTheRun() throws IOException, InterruptedException {
-        RunNumbers.ofThisProcess().show(line(3, Map.of("reward/mean", 0.25, "tokens_per_second", 800.0)));
+        LatestMetrics.ofThisProcess().show(line(3, Map.of("reward/mean", 0.25, "tokens_per_second", 800.0)));
         assertThat(scraped()).contains(PREFIX + "step_Value{type=\"gauges\"} 3.0", "reward_mean_Value", " 0.25");
 
-        RunNumbers.ofThisProcess()
+        LatestMetrics.ofThisProcess()
                 .show(line(4, Map.of("reward/mean", 0.5, "eval/held-out/pass@1", 0.75, "loss", Double.NaN)));
         assertThat(scraped())
                 .contains(

@@ -34,7 +34,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterValues;
@@ -117,7 +117,7 @@ class RankingBench {
     private static double bestOfN(Path model, long seed) {
         RewardRecipe recipe = new RecipeReader(
                         ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
-                        new RunSurroundings(new Storage(new Configuration()), new SparkConf()))
+                        new RunResolutionContext(new Storage(new Configuration()), new SparkConf()))
                 .rewards("reward", LetterPairs.reward(model));
         TextScorer scorer = TextScorer.of(recipe, 60, FailedReward.STOP, new Seed(0), text -> new int[0]);
         return IntStream.range(0, PROBLEMS)

@@ -23,13 +23,13 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.spark.SparkSessions;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
-import org.waggle.executor.task.Unfit;
 import org.yaml.snakeyaml.Yaml;
 
 /** What queries see of two samples of a problem, and the methods that stand on it. */
@@ -138,12 +138,19 @@ class RolloutPairsIT {
     void theFewRowsOfAJoinLieInOneFile(@TempDir Path folder) {
         String join = "SELECT string(a.id) AS prompt FROM range(100000) a JOIN range(100000) b ON a.id = b.id + 99900";
         Task table = new Table(
-                "", join, Map.of("prompt", "prompt"), Map.of(), new HeldOut.Share(0), 9, Unfit.DROP, Unfit.REFUSE);
+                "",
+                join,
+                Map.of("prompt", "prompt"),
+                Map.of(),
+                new HeldOut.Share(0),
+                9,
+                BadRowAction.DROP,
+                BadRowAction.REFUSE);
         Task opened = Datasets.opened(
                 new JavaSparkContext(spark.sparkContext()),
                 table,
                 null,
-                new Needs(false, false, false, new TreeMap<>(), new TreeMap<>()),
+                new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>()),
                 new org.apache.hadoop.fs.Path(folder.toString()),
                 told -> {});
         assertThat(opened.size(Split.TRAIN)).isEqualTo(100);

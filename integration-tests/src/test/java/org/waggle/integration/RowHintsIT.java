@@ -23,7 +23,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -78,7 +78,7 @@ class RowHintsIT {
                 .formatted(model, task, phase);
         Recipe recipe = new RecipeReader(
                         ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()),
-                        new RunSurroundings(storage, spark.getConf()))
+                        new RunResolutionContext(storage, spark.getConf()))
                 .read("test.yaml", yaml, List.of(overrides));
         opened = Models.ofNodes(recipe, storage);
         List<String> log = new ArrayList<>();

@@ -47,7 +47,7 @@ class RunsOnKubernetes {
 
     @Test
     void theChartIsAsLockedDownAsItSays() throws IOException {
-        Chart chart = Chart.in(kubectl.namespace(), folder, """
+        HelmChart chart = HelmChart.in(kubectl.namespace(), folder, """
                 image: {repository: %s, tag: "%s"}
                 run: file:///runs/first
                 arguments: [%s]

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.driver.run.SamplerSpec;
-import org.waggle.driver.table.Draws;
+import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 
 /** The samplers of {@code plugins/search} on a chat model, in training, evaluation and tables. */
@@ -132,7 +132,7 @@ class SearchIT {
                 .json(runs.folder().resolve("chats.jsonl").toString());
         SamplerSpec spec = new SamplerSpec("sampler", "{type: vas, beta: 20, candidates: 8}", "reward", LETTER);
         Function<Dataset<Row>, List<String>> answers = table -> model.searched(
-                        table, "prompt", "best", new SamplingSettings(1, 0, 1, 0, 4), Draws.one(1), spec)
+                        table, "prompt", "best", new SamplingSettings(1, 0, 1, 0, 4), RowSampling.one(1), spec)
                 .sort("prompt")
                 .select("best")
                 .as(Encoders.STRING())

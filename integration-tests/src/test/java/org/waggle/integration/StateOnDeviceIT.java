@@ -44,7 +44,7 @@ import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.engine.DeviceShard;
@@ -56,13 +56,13 @@ import org.waggle.executor.policy.PolicyCache;
 /** Runs that hold their state as on a GPU, with a processor for it, have the bytes of those that hold it in arrays. */
 @Tag("slow")
 class StateOnDeviceIT {
-    private static final StateHolding IN_ARRAYS = new StateHolding.InOneProcess(GradientTransport.FLOAT32);
+    private static final StateStorage IN_ARRAYS = new StateStorage.InOneProcess(GradientTransport.FLOAT32);
 
     @TempDir
     private static Path folder;
 
-    private static StateHolding onDevice() {
-        return new StateHolding.OnDevice(new DeviceShard.Place(DeviceValues.newOwner(), -1, 1));
+    private static StateStorage onDevice() {
+        return new StateStorage.OnDevice(new DeviceShard.Place(DeviceValues.newOwner(), -1, 1));
     }
 
     private static Recipe recipe(String yaml, String... overrides) throws IOException {
@@ -100,7 +100,7 @@ class StateOnDeviceIT {
     private static void train(
             JavaSparkContext spark,
             Recipe recipe,
-            StateHolding holding,
+            StateStorage holding,
             Path to,
             int after,
             Map<Integer, Policies> saved) {
@@ -130,7 +130,7 @@ class StateOnDeviceIT {
                                     exchange,
                                     ComponentStates.NONE),
                             new Learner(context, update),
-                            new Saving(checkpoints, to, saved, holding instanceof StateHolding.OnDevice))
+                            new Saving(checkpoints, to, saved, holding instanceof StateStorage.OnDevice))
                     .run(first, new Schedule(recipe).after(after));
         }
         PolicyCache.shared().forget(context.run());

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.source.DataLook;
-import org.waggle.driver.dataset.source.TableLook;
-import org.waggle.driver.table.Draws;
+import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.executor.model.export.ExportDtype;
@@ -95,9 +95,10 @@ class TablesIT {
         String query =
                 "SELECT 'Which?' AS question, array('x', 'y', 'z') AS choices, nullif(id, 4) AS answer FROM range(1, 5, 1, 2)";
         spark.sql(query).write().parquet(run("choices"));
-        DataLook files = new DataLook(new Storage(spark.sparkContext().hadoopConfiguration()), run("choices"));
+        FileSchemaInference files =
+                new FileSchemaInference(new Storage(spark.sparkContext().hadoopConfiguration()), run("choices"));
 
-        assertThat(TableLook.columns(spark, "of the table", query))
+        assertThat(TableSchemaInference.columns(spark, "of the table", query))
                 .containsEntry("answer_from_1", "answer")
                 .isEqualTo(files.columns(files.format()));
     }
@@ -130,7 +131,7 @@ class TablesIT {
                         RowFactory.create(null, ""),
                         RowFactory.create("1+1+1+1+1+1+1+1=", "8")),
                 QUESTIONS);
-        List<Row> answered = model.answered(rows.coalesce(1), "question", "said", SETTINGS, Draws.one(1))
+        List<Row> answered = model.answered(rows.coalesce(1), "question", "said", SETTINGS, RowSampling.one(1))
                 .select("said", "said_reason")
                 .collectAsList();
         assertThat(answered.get(0).getString(0)).isNotNull();
@@ -143,7 +144,7 @@ class TablesIT {
     @Test
     void aReplyIsScoredByItsLogProbability() {
         SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 4);
-        Dataset<Row> said = model.answered(sums().coalesce(1).limit(9), "question", "said", greedy, Draws.one(1));
+        Dataset<Row> said = model.answered(sums().coalesce(1).limit(9), "question", "said", greedy, RowSampling.one(1));
         Dataset<Row> scored = model.scored(
                 model.scored(said.select("question", "said"), "question", "said", "own")
                         .withColumn("other", functions.concat(functions.col("said"), functions.lit("+"))),
@@ -159,10 +160,10 @@ class TablesIT {
 
     @Test
     void columnsThatDoNotFitAreRefusedByName() {
-        assertThatThrownBy(() -> model.answered(sums(), "prompt", "said", SETTINGS, Draws.one(1)))
+        assertThatThrownBy(() -> model.answered(sums(), "prompt", "said", SETTINGS, RowSampling.one(1)))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Unknown column: prompt (the table has question, answer)");
-        assertThatThrownBy(() -> model.answered(sums(), "question", "answer", SETTINGS, Draws.one(1)))
+        assertThatThrownBy(() -> model.answered(sums(), "question", "answer", SETTINGS, RowSampling.one(1)))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Invalid column: answer (the table has one already; name another)");
     }
@@ -201,9 +202,9 @@ class TablesIT {
                 .isEqualTo(expected);
         assertThat(score(saved, rows.drop("history"), "instruction")).isNotEqualTo(expected);
         SamplingSettings greedy = new SamplingSettings(0, 0, 1, 0, 8);
-        assertThat(answers(saved.answered(rows, "instruction", "said", greedy, Draws.one(1))))
+        assertThat(answers(saved.answered(rows, "instruction", "said", greedy, RowSampling.one(1))))
                 .doesNotContainNull()
-                .isEqualTo(answers(trained.answered(chats, "messages", "said", greedy, Draws.one(1))));
+                .isEqualTo(answers(trained.answered(chats, "messages", "said", greedy, RowSampling.one(1))));
     }
 
     private static double score(TableModel scorer, Dataset<Row> table, String input) {
@@ -213,7 +214,7 @@ class TablesIT {
     }
 
     private static Dataset<Row> answered(Dataset<Row> table) {
-        return model.answered(table, "question", "said", SETTINGS, Draws.one(1));
+        return model.answered(table, "question", "said", SETTINGS, RowSampling.one(1));
     }
 
     private static List<String> answers(Dataset<Row> table) {

@@ -82,7 +82,7 @@ final class BatchReader implements Columns {
     @Override
     public int[] ints(String name) {
         int[] values = new int[rows];
-        Ragged.whole(vector(name, IntVector.class).getDataBuffer())
+        RaggedVectors.whole(vector(name, IntVector.class).getDataBuffer())
                 .asIntBuffer()
                 .get(values);
         return values;
@@ -91,7 +91,7 @@ final class BatchReader implements Columns {
     @Override
     public long[] longs(String name) {
         long[] values = new long[rows];
-        Ragged.whole(vector(name, BigIntVector.class).getDataBuffer())
+        RaggedVectors.whole(vector(name, BigIntVector.class).getDataBuffer())
                 .asLongBuffer()
                 .get(values);
         return values;
@@ -99,7 +99,7 @@ final class BatchReader implements Columns {
 
     double[] doubles(String name) {
         double[] values = new double[rows];
-        Ragged.whole(vector(name, Float8Vector.class).getDataBuffer())
+        RaggedVectors.whole(vector(name, Float8Vector.class).getDataBuffer())
                 .asDoubleBuffer()
                 .get(values);
         return values;
@@ -112,7 +112,8 @@ final class BatchReader implements Columns {
 
     int[][] intLists(String name) {
         ListVector list = vector(name, ListVector.class);
-        IntBuffer data = Ragged.whole(list.getDataVector().getDataBuffer()).asIntBuffer();
+        IntBuffer data =
+                RaggedVectors.whole(list.getDataVector().getDataBuffer()).asIntBuffer();
         int[][] values = new int[rows][];
         for (int row = 0; row < rows; row++) {
             values[row] = new int[length(list, row, data.limit())];
@@ -124,7 +125,8 @@ final class BatchReader implements Columns {
     @Override
     public float[][] floatLists(String name) {
         ListVector list = vector(name, ListVector.class);
-        FloatBuffer data = Ragged.whole(list.getDataVector().getDataBuffer()).asFloatBuffer();
+        FloatBuffer data =
+                RaggedVectors.whole(list.getDataVector().getDataBuffer()).asFloatBuffer();
         float[][] values = new float[rows][];
         for (int row = 0; row < rows; row++) {
             values[row] = new float[length(list, row, data.limit())];
@@ -135,7 +137,7 @@ final class BatchReader implements Columns {
 
     boolean[][] bitLists(String name) {
         ListVector list = vector(name, ListVector.class);
-        ByteBuffer data = Ragged.whole(list.getDataVector().getDataBuffer());
+        ByteBuffer data = RaggedVectors.whole(list.getDataVector().getDataBuffer());
         boolean[][] values = new boolean[rows][];
         for (int row = 0; row < rows; row++) {
             values[row] = new boolean[length(list, row, 8 * data.limit())];
@@ -189,7 +191,7 @@ final class BatchReader implements Columns {
         MapVector map = vector(name, MapVector.class);
         StructVector entries = (StructVector) map.getDataVector();
         ListVector lists = (ListVector) entries.getChild(MapVector.VALUE_NAME);
-        var data = Ragged.whole(lists.getDataVector().getDataBuffer()).asDoubleBuffer();
+        var data = RaggedVectors.whole(lists.getDataVector().getDataBuffer()).asDoubleBuffer();
         return maps(map, entries, place -> {
             double[] values = new double[length(lists, place, data.limit())];
             data.get(lists.getElementStartIndex(place), values);

@@ -75,39 +75,39 @@ final class BatchWriter<R> implements AutoCloseable {
 
     BatchWriter<R> texts(String name, Function<R, String> value) {
         VarCharVector vector = add(new VarCharVector(name, required(ArrowType.Utf8.INSTANCE), allocator));
-        Ragged.texts(vector, column(value));
+        RaggedVectors.texts(vector, column(value));
         return this;
     }
 
     BatchWriter<R> intLists(String name, Function<R, int[]> value) {
         List<int[]> lists = column(value);
         ListVector list = addList(name, MinorType.INT.getType());
-        int total = Ragged.offsets(list, lists, one -> one.length);
-        Ragged.ints((IntVector) list.getDataVector(), lists, total);
+        int total = RaggedVectors.offsets(list, lists, one -> one.length);
+        RaggedVectors.ints((IntVector) list.getDataVector(), lists, total);
         return this;
     }
 
     BatchWriter<R> floatLists(String name, Function<R, float[]> value) {
         List<float[]> lists = column(value);
         ListVector list = addList(name, MinorType.FLOAT4.getType());
-        int total = Ragged.offsets(list, lists, one -> one.length);
-        Ragged.floats((Float4Vector) list.getDataVector(), lists, total);
+        int total = RaggedVectors.offsets(list, lists, one -> one.length);
+        RaggedVectors.floats((Float4Vector) list.getDataVector(), lists, total);
         return this;
     }
 
     BatchWriter<R> bitLists(String name, Function<R, boolean[]> value) {
         List<boolean[]> lists = column(value);
         ListVector list = addList(name, MinorType.BIT.getType());
-        int total = Ragged.offsets(list, lists, one -> one.length);
-        Ragged.bits((BitVector) list.getDataVector(), lists, total);
+        int total = RaggedVectors.offsets(list, lists, one -> one.length);
+        RaggedVectors.bits((BitVector) list.getDataVector(), lists, total);
         return this;
     }
 
     BatchWriter<R> textLists(String name, Function<R, List<String>> value) {
         List<List<String>> lists = column(value);
         ListVector list = addList(name, ArrowType.Utf8.INSTANCE);
-        Ragged.offsets(list, lists, List::size);
-        Ragged.texts(
+        RaggedVectors.offsets(list, lists, List::size);
+        RaggedVectors.texts(
                 (VarCharVector) list.getDataVector(),
                 lists.stream().flatMap(List::stream).toList());
         return this;
@@ -116,7 +116,7 @@ final class BatchWriter<R> implements AutoCloseable {
     BatchWriter<R> textMaps(String name, Function<R, Map<String, String>> value) {
         List<Map<String, String>> maps = column(value);
         StructVector entries = addMap(name, maps, field(MapVector.VALUE_NAME, ArrowType.Utf8.INSTANCE));
-        Ragged.texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), values(maps));
+        RaggedVectors.texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), values(maps));
         return this;
     }
 
@@ -125,11 +125,11 @@ final class BatchWriter<R> implements AutoCloseable {
         List<Map<String, Attachment>> maps = column(value);
         List<Attachment> all = values(maps);
         StructVector types = addMap("media_types", maps, field(MapVector.VALUE_NAME, ArrowType.Utf8.INSTANCE));
-        Ragged.texts(
+        RaggedVectors.texts(
                 (VarCharVector) types.getChild(MapVector.VALUE_NAME),
                 all.stream().map(Attachment::mediaType).toList());
         StructVector contents = addMap("attachments", maps, field(MapVector.VALUE_NAME, ArrowType.Binary.INSTANCE));
-        Ragged.bytes(
+        RaggedVectors.bytes(
                 (VarBinaryVector) contents.getChild(MapVector.VALUE_NAME),
                 all.stream().map(Attachment::bytes).toList());
         return this;
@@ -140,7 +140,7 @@ final class BatchWriter<R> implements AutoCloseable {
         List<Map<String, Double>> maps = column(value);
         StructVector entries = addMap(name, maps, field(MapVector.VALUE_NAME, MinorType.FLOAT8.getType()));
         double[] scores = values(maps).stream().mapToDouble(Double::doubleValue).toArray();
-        Ragged.doubles((Float8Vector) entries.getChild(MapVector.VALUE_NAME), List.of(scores), scores.length);
+        RaggedVectors.doubles((Float8Vector) entries.getChild(MapVector.VALUE_NAME), List.of(scores), scores.length);
         return this;
     }
 
@@ -152,8 +152,8 @@ final class BatchWriter<R> implements AutoCloseable {
         StructVector entries = addMap(name, maps, lists);
         List<double[]> scores = values(maps);
         ListVector list = (ListVector) entries.getChild(MapVector.VALUE_NAME);
-        int total = Ragged.offsets(list, scores, one -> one.length);
-        Ragged.doubles((Float8Vector) list.getDataVector(), scores, total);
+        int total = RaggedVectors.offsets(list, scores, one -> one.length);
+        RaggedVectors.doubles((Float8Vector) list.getDataVector(), scores, total);
         list.setValueCount(scores.size());
         return this;
     }
@@ -199,9 +199,9 @@ final class BatchWriter<R> implements AutoCloseable {
         Field key = field(MapVector.KEY_NAME, ArrowType.Utf8.INSTANCE);
         map.initializeChildrenFromFields(List.of(
                 new Field(MapVector.DATA_VECTOR_NAME, required(ArrowType.Struct.INSTANCE), List.of(key, value))));
-        int total = Ragged.offsets(map, maps, Map::size);
+        int total = RaggedVectors.offsets(map, maps, Map::size);
         StructVector entries = (StructVector) map.getDataVector();
-        Ragged.texts(
+        RaggedVectors.texts(
                 (VarCharVector) entries.getChild(MapVector.KEY_NAME),
                 maps.stream().flatMap(one -> one.keySet().stream()).toList());
         for (int entry = 0; entry < total; entry++) {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * @param recipe reads the recipe
  * @param requested the value of {@link Setting#MAX_TOKENS}; without it, a default is capped at half the context length
  */
-record CompletionLengths(Choices recipe, Optional<YamlNode> requested) {
+record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
     private static final String KEY = "max-tokens";
 
     void adjust() {

@@ -41,7 +41,7 @@ final class DefaultKeys {
     /**
      * Fills in a value of a type, in place if possible.
      *
-     * @throws org.waggle.common.failure.RunException if it has the wrong shape: {@link Choices} relies on the tree
+     * @throws org.waggle.common.failure.RunException if it has the wrong shape: {@link AutoValues} relies on the tree
      *     before it is read
      */
     YamlNode filled(Type type, YamlNode node, String path) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * Replaces the defaults of a completed short recipe that another key makes pointless. Values that the user gave stay.
- * It runs after {@link GivenRecipe} is taken, so an earlier release's command still resumes its run.
+ * It runs after {@link RawRecipe} is taken, so an earlier release's command still resumes its run.
  */
 record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     void apply() {

@@ -320,7 +320,9 @@ public record Recipe(
                 other,
                 new ScheduledRecipe.None(),
                 trackers,
-                some.stream().anyMatch(new Generation(this)::usesRollouts) ? rollouts : new RolloutsRecipe.Local(),
+                some.stream().anyMatch(new AuxiliaryGeneration(this)::usesRollouts)
+                        ? rollouts
+                        : new RolloutsRecipe.Local(),
                 some);
         boolean losesBest =
                 measured().contains(checkpoints.best()) && !part.measured().contains(checkpoints.best());

@@ -25,7 +25,7 @@ record RecipeContradictions(Recipe recipe) {
         });
         found.addAll(new NodeContradictions(recipe).found());
         found.addAll(recipe.rollouts().contradictions(recipe));
-        found.addAll(new Generation(recipe).contradictions());
+        found.addAll(new AuxiliaryGeneration(recipe).contradictions());
         found.addAll(recipe.exchange().contradictions(recipe));
         found.addAll(ofEvaluation());
         found.addAll(recipe.scheduled().contradictions(recipe));

@@ -20,7 +20,7 @@ import org.waggle.common.recipe.DefaultKeys.Undecided;
  * @param records parses resolved subtrees
  * @param around information about the cluster, models and data
  */
-record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings around) {
+record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext around) {
     private static final String NODES = "nodes";
 
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
@@ -34,7 +34,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
         new CompletionLengths(
-                        new Choices(recipe, schema, records, around),
+                        new AutoValues(recipe, schema, records, around),
                         settings.of(Setting.MAX_TOKENS).map(SetOption::value))
                 .adjust();
         new ImpliedDefaults(recipe, settings).apply();
@@ -50,7 +50,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
     Recipe finish(Recipe recipe, YamlNode root) {
         Recipe pinned =
                 (Recipe) new RecordReader(schema, new RevisionPinning(recipe, around)).read(Recipe.class, root, "");
-        Choices choices = new Choices(root, schema, records, around);
+        AutoValues choices = new AutoValues(root, schema, records, around);
         Map<Choice, String> open =
                 new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
@@ -71,7 +71,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, Surroundings ar
     private YamlNode complete(Type type, YamlNode node, String path, YamlNode recipe) {
         DefaultKeys keys = new DefaultKeys(schema);
         YamlNode filled = keys.filled(type, node, path);
-        Choices choices = new Choices(recipe, schema, records, around);
+        AutoValues choices = new AutoValues(recipe, schema, records, around);
         while (!keys.undecided().isEmpty()) {
             Undecided next = keys.undecided().remove();
             Optional<YamlNode> decided = choices.of(next);

@@ -43,7 +43,7 @@ public final class RecipeReader {
      *
      * @param around information about the cluster, models and data, for {@code auto} keys
      */
-    public RecipeReader(ComponentRegistry registry, Surroundings around) {
+    public RecipeReader(ComponentRegistry registry, ResolutionContext around) {
         this.schema = new RecipeSchema(registry);
         this.records = new RecordReader(schema);
         this.defaults = new RecipeDefaults(schema, records, around);
@@ -68,12 +68,18 @@ public final class RecipeReader {
      * @throws RunException of kind {@link FailureKind#INPUT} if the recipe is invalid
      */
     public Recipe read(
-            String source, String yamlText, List<String> overrides, Function<Recipe, Optional<Objection>> use) {
-        return OddSpaces.named(yamlText, () -> tried(source, yamlText, overrides, use));
+            String source,
+            String yamlText,
+            List<String> overrides,
+            Function<Recipe, Optional<DeferredRecipeError>> use) {
+        return UnicodeSpaces.named(yamlText, () -> tried(source, yamlText, overrides, use));
     }
 
     private Recipe tried(
-            String source, String yamlText, List<String> overrides, Function<Recipe, Optional<Objection>> use) {
+            String source,
+            String yamlText,
+            List<String> overrides,
+            Function<Recipe, Optional<DeferredRecipeError>> use) {
         YamlNode root = overridden(source, yamlText, overrides);
         if (defaults == null) {
             NodeInheritance.fill(root);
@@ -97,7 +103,7 @@ public final class RecipeReader {
      * @param overrides as for {@link #read}
      * @throws RunException of kind {@link FailureKind#INPUT} if it isn't YAML, or an override's path is invalid
      */
-    public GivenRecipe given(String source, String yamlText, List<String> overrides) {
+    public RawRecipe given(String source, String yamlText, List<String> overrides) {
         boolean isNamed = YamlPath.child(parsed(source, yamlText), NAME).isPresent()
                 || overrides.stream().anyMatch(RecipeReader::isName);
         YamlNode root = overridden(source, yamlText, overrides);
@@ -105,7 +111,7 @@ public final class RecipeReader {
         String length = completionLength(overrides)
                 .map(value -> "# " + value.place() + "\n")
                 .orElse("");
-        return new GivenRecipe(
+        return new RawRecipe(
                 (String) ScalarReader.read(String.class, required(root, NAME), NAME),
                 isNamed,
                 YamlText.sorted(root) + length);
@@ -152,7 +158,7 @@ public final class RecipeReader {
     }
 
     private YamlNode overridden(String source, String yamlText, List<String> overrides) {
-        return OddSpaces.named(yamlText, () -> overridden(source, parsed(source, yamlText), overrides));
+        return UnicodeSpaces.named(yamlText, () -> overridden(source, parsed(source, yamlText), overrides));
     }
 
     private YamlNode overridden(String source, YamlNode root, List<String> overrides) {
@@ -197,7 +203,7 @@ public final class RecipeReader {
      * @throws RunException of kind {@link FailureKind#INPUT} if the file is invalid
      */
     public <T extends Record> T read(
-            Class<T> kind, String source, String yamlText, Function<T, Optional<Objection>> use) {
+            Class<T> kind, String source, String yamlText, Function<T, Optional<DeferredRecipeError>> use) {
         YamlNode root = complete(kind, parsed(source, yamlText));
         T read = kind.cast(records.read(kind, root, ""));
         requireUsable(use.apply(read), root);
@@ -306,7 +312,7 @@ public final class RecipeReader {
     }
 
     static YamlNode parsed(String source, String yamlText) {
-        return OddSpaces.named(
+        return UnicodeSpaces.named(
                 yamlText, () -> new YamlParser(source, line -> source + " line " + line).parse(yamlText));
     }
 
@@ -315,7 +321,7 @@ public final class RecipeReader {
                 .orElseThrow(() -> RunException.input("Missing value: %s, %s", key, root.place()));
     }
 
-    private static void requireUsable(Optional<Objection> found, YamlNode root) {
+    private static void requireUsable(Optional<DeferredRecipeError> found, YamlNode root) {
         found.ifPresent(objection -> {
             YamlNode near = YamlPath.parse(objection.path())
                     .map(path -> path.deepest(root))

@@ -61,7 +61,7 @@ public final class RecipeWriter {
                     : map(arguments[1], (Map<?, ?>) value);
         }
         if (value instanceof ObjectNode json) {
-            return JsonValues.write(json);
+            return FreeFormValues.write(json);
         }
         Class<?> declared = (Class<?>) type;
         if (declared.isInterface()) {

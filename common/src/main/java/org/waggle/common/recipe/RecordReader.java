@@ -50,7 +50,7 @@ final class RecordReader {
         }
         Class<?> wanted = (Class<?>) type;
         if (wanted == ObjectNode.class) {
-            return JsonValues.read(mapping(node, path, "must be a map"), path);
+            return FreeFormValues.read(mapping(node, path, "must be a map"), path);
         }
         if (wanted.isRecord()) {
             return record(wanted, mapping(node, path, "must be a map of " + keyNames(wanted)), path);

@@ -9,7 +9,7 @@ import org.waggle.common.spi.Reward;
  * @param recipe the recipe, whose models a reward may refer to by name
  * @param around resolves the ids
  */
-record RevisionPinning(Recipe recipe, Surroundings around) implements UnaryOperator<Object> {
+record RevisionPinning(Recipe recipe, ResolutionContext around) implements UnaryOperator<Object> {
     @Override
     public Object apply(Object component) {
         if (component instanceof ModelRecipe.Pretrained model) {

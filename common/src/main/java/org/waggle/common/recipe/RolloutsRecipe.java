@@ -15,7 +15,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Sampler;
 
-/** Where RL phases sample their completions; {@link Generation} says when evaluators follow. */
+/** Where RL phases sample their completions; {@link AuxiliaryGeneration} says when evaluators follow. */
 public sealed interface RolloutsRecipe extends Component {
     /** Returns the number of steps by which sampling runs ahead of training. */
     default int staleness() {
@@ -132,7 +132,7 @@ public sealed interface RolloutsRecipe extends Component {
         @Override
         public List<String> contradictions(Recipe recipe) {
             List<String> found = new ArrayList<>();
-            Generation generation = new Generation(recipe);
+            AuxiliaryGeneration generation = new AuxiliaryGeneration(recipe);
             List<PhaseRecipe> sampling =
                     recipe.phases().stream().filter(generation::usesRollouts).toList();
             List<String> models =

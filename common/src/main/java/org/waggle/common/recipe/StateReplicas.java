@@ -38,14 +38,14 @@ public final class StateReplicas {
     }
 
     /** Returns the override that gives a stored recipe the value of a given one; none if that omits the key. */
-    public static List<String> overrides(GivenRecipe given) {
+    public static List<String> overrides(RawRecipe given) {
         return YamlPath.child(RecipeReader.parsed(SOURCE, given.text()), "engine")
                 .flatMap(engine -> YamlPath.child(engine, KEY))
                 .map(value -> List.of(OVERRIDE + value.shown()))
                 .orElse(List.of());
     }
 
-    /** Compares two recipes, as {@link RecipeWriter} or {@link GivenRecipe} formats them, in everything else. */
+    /** Compares two recipes, as {@link RecipeWriter} or {@link RawRecipe} formats them, in everything else. */
     public static boolean equalOtherwise(String first, String second) {
         return without(first).equals(without(second));
     }

@@ -19,7 +19,7 @@ import org.waggle.common.spi.Reward;
  * @param recipe reads the recipe as far as it is decided
  * @param key the hyperparameter
  */
-record TrainingChoices(Choices recipe, Undecided key) {
+record TrainingChoices(AutoValues recipe, Undecided key) {
     private static final Map<Choice, Pattern> ARGUMENTS = Map.of(
             Choice.LEARNING_RATE, Pattern.compile("^auto (\\d{1,9}(\\.\\d{1,18})?([eE]-?\\d{1,2})?)$"),
             Choice.LORA_TARGETS, Pattern.compile("^(all-linear|query-value|(?:any-of|matching) (?s:.+))$"),
@@ -154,7 +154,7 @@ record TrainingChoices(Choices recipe, Undecided key) {
     }
 
     private String phase() {
-        return Choices.phase(key);
+        return AutoValues.phase(key);
     }
 
     private String model() {

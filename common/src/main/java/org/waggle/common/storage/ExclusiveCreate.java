@@ -20,7 +20,7 @@ public final class ExclusiveCreate {
     public static Optional<String> weakness(Storage storage, Path folder) {
         FileSystem files = storage.fileSystem(folder);
         String scheme = files.getUri().getScheme();
-        boolean exclusive = Replacing.of(scheme) != Replacing.CLOSED
+        boolean exclusive = ReplaceMode.of(scheme) != ReplaceMode.CLOSED
                 || scheme.equals(GOOGLE)
                 || Storage.reading(folder, () -> files.hasPathCapability(folder, PutIfAbsent.OPTION));
         return exclusive

@@ -29,8 +29,8 @@ import org.waggle.common.failure.RunException;
 
 /**
  * Wraps Hadoop file systems with two guarantees: small files are written atomically, and one of several concurrent
- * writers wins. The mechanism depends on the file system (see {@link Replacing}); {@link #weakness} warns where writes
- * are not atomic.
+ * writers wins. The mechanism depends on the file system (see {@link ReplaceMode}); {@link #weakness} warns where
+ * writes are not atomic.
  *
  * <p>Every failure is a {@link RunException} that names the path.
  */
@@ -182,7 +182,7 @@ public final class Storage {
 
     /** Returns a data loss warning if the folder's file system cannot replace files atomically; otherwise empty. */
     public String weakness(Path folder) {
-        return replacing(folder) == Replacing.EMPTIED
+        return replacing(folder) == ReplaceMode.EMPTIED
                 ? "%s: truncates a file before overwriting it, so a kill at that moment can lose metrics.jsonl or a series' promoted.json; hdfs:, s3a: and gs: don't"
                         .formatted(fileSystem(folder).getUri().getScheme())
                 : "";
@@ -232,7 +232,7 @@ public final class Storage {
                 Path temporary = temporary(path);
                 try {
                     writer.write(temporary);
-                    Replacing.moveOver(this, temporary, path);
+                    ReplaceMode.moveOver(this, temporary, path);
                 } finally {
                     fileSystem(path).delete(temporary, false);
                 }
@@ -300,7 +300,7 @@ public final class Storage {
     /** Moves a closed file from its staging path to its final path. */
     void settle(Path place, Path path) throws IOException {
         if (renamesAtomically(path)) {
-            Replacing.moveOver(this, place, path);
+            ReplaceMode.moveOver(this, place, path);
         } else if (!place.equals(path)) {
             FileSystem files = fileSystem(path);
             files.delete(path, false);
@@ -332,11 +332,11 @@ public final class Storage {
     }
 
     private boolean renamesAtomically(Path path) {
-        return replacing(path) == Replacing.RENAMED;
+        return replacing(path) == ReplaceMode.RENAMED;
     }
 
-    private Replacing replacing(Path path) {
-        return Replacing.of(fileSystem(path).getUri().getScheme());
+    private ReplaceMode replacing(Path path) {
+        return ReplaceMode.of(fileSystem(path).getUri().getScheme());
     }
 
     private static Path temporary(Path path) {

@@ -43,7 +43,7 @@ final class DrawRecord implements AutoCloseable {
      * @param published the published file; empty for a draw
      * @param drawn the draw's receipt; empty for a publication
      */
-    record Line(int step, String published, Drawn.Receipt drawn) {}
+    record Line(int step, String published, DrawResult.Receipt drawn) {}
 
     /** Opens a run's log for appending, creating it if necessary. */
     static DrawRecord open(Storage storage, Path folder, String node) {
@@ -72,15 +72,15 @@ final class DrawRecord implements AutoCloseable {
     }
 
     /** Loads a round's draw, if recorded. */
-    Optional<Drawn> drawn(int round) {
+    Optional<DrawResult> drawn(int round) {
         return Optional.ofNullable(drawn.get(round)).map(Line::drawn).map(receipt -> {
             int count = receipt.taken().size();
             List<SharedGroup> groups =
                     count == 0 ? List.of() : SharedGroupCodec.decode(new ArrowBatch(storage.read(texts(round)), count));
-            List<Drawn.Taken> taken = IntStream.range(0, count)
-                    .mapToObj(at -> new Drawn.Taken(receipt.taken().get(at), groups.get(at)))
+            List<DrawResult.Taken> taken = IntStream.range(0, count)
+                    .mapToObj(at -> new DrawResult.Taken(receipt.taken().get(at), groups.get(at)))
                     .toList();
-            return new Drawn(taken, receipt.refused(), receipt.cost());
+            return new DrawResult(taken, receipt.refused(), receipt.cost());
         });
     }
 
@@ -90,13 +90,13 @@ final class DrawRecord implements AutoCloseable {
     }
 
     /** Records a draw whose groups are already stored. */
-    void addDrawn(int round, Drawn.Receipt receipt) {
+    void addDrawn(int round, DrawResult.Receipt receipt) {
         add(new Line(round, "", receipt));
     }
 
     /** Returns the receipts by round, up to and including {@code last}. */
-    SortedMap<Integer, Drawn.Receipt> receipts(int last) {
-        SortedMap<Integer, Drawn.Receipt> receipts = new TreeMap<>();
+    SortedMap<Integer, DrawResult.Receipt> receipts(int last) {
+        SortedMap<Integer, DrawResult.Receipt> receipts = new TreeMap<>();
         drawn.headMap(last, true).forEach((round, line) -> receipts.put(round, line.drawn()));
         return receipts;
     }
@@ -113,7 +113,7 @@ final class DrawRecord implements AutoCloseable {
 
     /** Records a file before it is written, so that the node recognizes it even after a crash. */
     void addPublished(int round, Path file) {
-        add(new Line(round, file.toString(), Drawn.NONE.receipt(Drawn.Use.all(0, 0))));
+        add(new Line(round, file.toString(), DrawResult.NONE.receipt(DrawResult.Use.all(0, 0))));
     }
 
     /** Returns whether this node published a file. The key is no proof: jobs may share one, and a run's may change. */

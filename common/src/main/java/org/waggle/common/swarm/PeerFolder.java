@@ -29,7 +29,7 @@ public final class PeerFolder implements AutoCloseable {
     private final Storage storage;
     private final SwarmRules rules;
     private final Member member;
-    private final Checks checks;
+    private final BatchValidator checks;
     private final InstantSource clock;
     private final SwarmFiles files;
     private final Publisher publisher;
@@ -37,7 +37,7 @@ public final class PeerFolder implements AutoCloseable {
     private final Optional<DrawRecord> replayed;
     private final Quarantine quarantine;
     private final List<String> notices = new ArrayList<>();
-    private final Memory memory;
+    private final PeerHistory memory;
     private boolean isClockChecked;
 
     private PeerFolder(
@@ -51,7 +51,7 @@ public final class PeerFolder implements AutoCloseable {
         this.rules = rules;
         this.member = member;
         this.clock = clock;
-        this.checks = new Checks(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
+        this.checks = new BatchValidator(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
         this.files =
                 new SwarmFiles(storage, new Path(new Path(storage.qualified(rules.path()), rules.swarm()), LAYOUT));
         this.publisher = new Publisher(storage, files.root(), rules, member);
@@ -61,7 +61,7 @@ public final class PeerFolder implements AutoCloseable {
                 : Optional.of(DrawRecord.read(
                         storage, new Path(storage.qualified(rules.replay()), exchange.getName()), member.node()));
         this.quarantine = new Quarantine(files, new Path(exchange, "quarantine"), rules.limits());
-        this.memory = new Memory(new Standings(rules.mute(), member.peer()));
+        this.memory = new PeerHistory(new Reputations(rules.mute(), member.peer()));
     }
 
     /**
@@ -132,8 +132,8 @@ public final class PeerFolder implements AutoCloseable {
     }
 
     /** Returns a round's recorded draw, from before a resume or from the replayed run. */
-    private Optional<Drawn> recorded(int round) {
-        Optional<Drawn> own = record.drawn(round);
+    private Optional<DrawResult> recorded(int round) {
+        Optional<DrawResult> own = record.drawn(round);
         return own.isPresent() || replayed.isEmpty() ? own : Optional.of(repeated(replayed.get(), round));
     }
 
@@ -143,13 +143,14 @@ public final class PeerFolder implements AutoCloseable {
      * @param round step of the run, from 1
      * @param wanted maximum number of groups
      */
-    public Drawn draw(int round, Seed seed, int wanted) {
+    public DrawResult draw(int round, Seed seed, int wanted) {
         return recorded(round).orElseGet(() -> {
-            Drawn[] drawn = {Drawn.NONE};
+            DrawResult[] drawn = {DrawResult.NONE};
             reachable("fetch", () -> {
                 Walk walk = walk(round, seed, wanted);
-                Drawn look = new Examiner(files, checks, memory, clock.millis()).look(walk.offers(), wanted);
-                drawn[0] = new Drawn(look.groups(), look.refused(), look.cost().plus(walk.cost()));
+                DrawResult look = new OfferReader(files, checks, memory, clock.millis()).look(walk.offers(), wanted);
+                drawn[0] = new DrawResult(
+                        look.groups(), look.refused(), look.cost().plus(walk.cost()));
             });
             return drawn[0];
         });
@@ -159,8 +160,8 @@ public final class PeerFolder implements AutoCloseable {
      * Completes a round: records the draw, excludes the examined groups from later draws, and updates the peers'
      * reputations.
      */
-    public Settled settle(int round, Drawn drawn, Drawn.Use use) {
-        Drawn.Receipt receipt = drawn.receipt(use);
+    public Settled settle(int round, DrawResult drawn, DrawResult.Use use) {
+        DrawResult.Receipt receipt = drawn.receipt(use);
         List<String> lines = drained();
         if (!record.isDrawn(round)) {
             drawn.keep(storage, record.texts(round), use.looked());
@@ -181,7 +182,11 @@ public final class PeerFolder implements AutoCloseable {
      * @param cost the draw's I/O
      */
     public record Settled(
-            List<String> lines, SortedMap<Rejection, Integer> rejected, int duplicates, int muted, Drawn.Cost cost) {
+            List<String> lines,
+            SortedMap<Rejection, Integer> rejected,
+            int duplicates,
+            int muted,
+            DrawResult.Cost cost) {
         /** Copies the lines. */
         public Settled {
             lines = List.copyOf(lines);
@@ -194,20 +199,20 @@ public final class PeerFolder implements AutoCloseable {
         replayed.ifPresent(DrawRecord::close);
     }
 
-    private Drawn repeated(DrawRecord other, int round) {
+    private DrawResult repeated(DrawRecord other, int round) {
         return other.drawn(round)
                 .orElseThrow(() -> RunException.input(
                         "Cannot replay %s: it has no record of step %d of node %s (run fewer steps)",
                         rules.replay(), round, member.node()));
     }
 
-    private record Walk(List<Offer> offers, Drawn.Cost cost) {}
+    private record Walk(List<Offer> offers, DrawResult.Cost cost) {}
 
     private Walk walk(int round, Seed seed, int wanted) {
         FolderWalk walk = new FolderWalk(files, rules, clock.millis());
         int enough = (int) Math.min(Integer.MAX_VALUE, Math.max(LEAST_OFFERS, 4L * wanted));
         List<Offer> offers = walk.offers(seed, offer -> isWanted(offer, round), enough);
-        return new Walk(offers, new Drawn.Cost(walk.listings(), walk.names(), 0, 0));
+        return new Walk(offers, new DrawResult.Cost(walk.listings(), walk.names(), 0, 0));
     }
 
     private boolean isWanted(Offer offer, int round) {

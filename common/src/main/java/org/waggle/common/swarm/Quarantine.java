@@ -30,7 +30,7 @@ final class Quarantine {
     }
 
     /** Copies a rejected file, truncated to the file size limit and the remaining space. */
-    void keep(Drawn.Refused refused) {
+    void keep(DrawResult.Refused refused) {
         Path file = new Path(refused.file());
         String name = refused.reason().label() + "." + file.getName();
         if (bytes >= limits.quarantineBytes() || kept.contains(name)) {

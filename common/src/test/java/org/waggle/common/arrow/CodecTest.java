@@ -21,27 +21,27 @@ class CodecTest {
 
     @Test
     void groupsComeBackAsTheyWere() {
-        ArrowBatch batch = GroupCodec.encode(Examples.groups());
+        ArrowBatch batch = GroupCodec.encode(ArrowExamples.groups());
 
         assertThat(batch.rows()).isEqualTo(3 + 1 + 1);
-        assertSame(GroupCodec.decode(batch), Examples.groups());
+        assertSame(GroupCodec.decode(batch), ArrowExamples.groups());
     }
 
     @Test
     void scoredGroupsComeBackWithEveryChannelAndStep() {
-        ArrowBatch batch = ScoredGroupCodec.encode(Examples.scored());
+        ArrowBatch batch = ScoredGroupCodec.encode(ArrowExamples.scored());
 
-        assertSame(ScoredGroupCodec.decode(batch), Examples.scored());
+        assertSame(ScoredGroupCodec.decode(batch), ArrowExamples.scored());
     }
 
     @Test
     void trainingItemsComeBackAndShareEqualPrompts() {
-        ArrowBatch batch = TrainingItemCodec.encode(Examples.items());
+        ArrowBatch batch = TrainingItemCodec.encode(ArrowExamples.items());
 
         List<TrainingItem> items = TrainingItemCodec.decode(batch);
 
         assertThat(batch.rows()).isEqualTo(2 + 1 + 1 + 1);
-        assertSame(items, Examples.items());
+        assertSame(items, ArrowExamples.items());
         assertThat(items.get(0).sequences().get(0).promptTokens())
                 .isSameAs(items.get(0).sequences().get(1).promptTokens())
                 .isSameAs(items.get(2).sequences().get(0).promptTokens());
@@ -57,7 +57,7 @@ class CodecTest {
 
     @Test
     void aThousandCompletionsComeBackAsTheyWere() {
-        List<ScoredGroup> many = Examples.many(64, 16, 10);
+        List<ScoredGroup> many = ArrowExamples.many(64, 16, 10);
 
         List<ScoredGroup> back = ScoredGroupCodec.decode(ScoredGroupCodec.encode(many));
 
@@ -67,13 +67,13 @@ class CodecTest {
 
     @Test
     void theSameGroupsGiveTheSameBytes() {
-        assertThat(ScoredGroupCodec.encode(Examples.scored()).ipc())
-                .isEqualTo(ScoredGroupCodec.encode(Examples.scored()).ipc());
+        assertThat(ScoredGroupCodec.encode(ArrowExamples.scored()).ipc())
+                .isEqualTo(ScoredGroupCodec.encode(ArrowExamples.scored()).ipc());
     }
 
     @Test
     void batchesOfAnotherKindAreRefused() {
-        ArrowBatch items = TrainingItemCodec.encode(Examples.items());
+        ArrowBatch items = TrainingItemCodec.encode(ArrowExamples.items());
 
         assertThatThrownBy(() -> GroupCodec.decode(items))
                 .isInstanceOf(RunException.class)
@@ -101,7 +101,7 @@ class CodecTest {
 
     @Test
     void aBatchCutOffAnywhereIsRefused() {
-        ArrowBatch whole = ScoredGroupCodec.encode(Examples.scored());
+        ArrowBatch whole = ScoredGroupCodec.encode(ArrowExamples.scored());
         for (int length = 0; length < whole.ipc().length; length += 13) {
             assertDamaged(new ArrowBatch(Arrays.copyOf(whole.ipc(), length), whole.rows()));
         }
@@ -109,7 +109,7 @@ class CodecTest {
 
     @Test
     void aDamagedByteIsRefusedWhereverItIs() {
-        ArrowBatch whole = ScoredGroupCodec.encode(Examples.scored());
+        ArrowBatch whole = ScoredGroupCodec.encode(ArrowExamples.scored());
         for (int at = 0; at < whole.ipc().length; at++) {
             byte[] damaged = whole.ipc().clone();
             damaged[at] ^= 0x20;
@@ -119,14 +119,14 @@ class CodecTest {
 
     @Test
     void aBatchThatIsSealedAlthoughItsBodyIsCutOffIsRefused() {
-        byte[] ipc = ScoredGroupCodec.encode(Examples.scored()).ipc();
+        byte[] ipc = ScoredGroupCodec.encode(ArrowExamples.scored()).ipc();
 
         assertDamaged(ArrowBatch.seal(Arrays.copyOf(ipc, ipc.length - 200), 5));
     }
 
     @Test
     void aWrongNumberOfRowsIsRefused() {
-        byte[] ipc = GroupCodec.encode(Examples.groups()).ipc();
+        byte[] ipc = GroupCodec.encode(ArrowExamples.groups()).ipc();
 
         assertThatThrownBy(() -> GroupCodec.decode(new ArrowBatch(ipc, 4)))
                 .isInstanceOf(RunException.class)
@@ -135,7 +135,7 @@ class CodecTest {
 
     @Test
     void aFailureWhileEncodingFreesWhatWasWritten() {
-        Group group = Examples.groups().get(0);
+        Group group = ArrowExamples.groups().get(0);
         ScoredGroup incomplete = new ScoredGroup(group, Map.of(), new double[] {1});
 
         assertThatThrownBy(() -> ScoredGroupCodec.encode(List.of(incomplete)))

@@ -35,7 +35,7 @@ public final class ForeignBatches {
 
     /** Columns of another kind. */
     public static byte[] scoredGroups() {
-        return ScoredGroupCodec.encode(Examples.scored()).ipc();
+        return ScoredGroupCodec.encode(ArrowExamples.scored()).ipc();
     }
 
     /** The same stream, whose longest buffer claims to be longer. */

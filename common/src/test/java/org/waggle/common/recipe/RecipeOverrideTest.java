@@ -6,7 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RecipeOverrideTest {
-    private final RecipeText sound = RecipeText.sound();
+    private final TestRecipes sound = TestRecipes.sound();
 
     @Test
     void overridesReplaceWhatTheFileSays() {
@@ -14,7 +14,7 @@ class RecipeOverrideTest {
 
         assertThat(recipe.seed()).isEqualTo(7);
         assertThat(recipe.phases()).extracting(PhaseRecipe::steps).containsExactly(3, 4);
-        assertThat(recipe.task()).isEqualTo(new TestPlugin.Addition(50));
+        assertThat(recipe.task()).isEqualTo(new RecipeTestPlugin.Addition(50));
     }
 
     @Test
@@ -24,16 +24,16 @@ class RecipeOverrideTest {
 
     @Test
     void aWholeComponentCanBeReplaced() {
-        assertThat(((TestPlugin.Reinforcement) sound.read("phases.grpo.advantage={type: none}")
+        assertThat(((RecipeTestPlugin.Reinforcement) sound.read("phases.grpo.advantage={type: none}")
                                 .phases()
                                 .get(1))
                         .advantage())
-                .isEqualTo(new TestPlugin.None());
-        assertThat(((TestPlugin.Reinforcement) sound.read("phases.grpo.advantage=none")
+                .isEqualTo(new RecipeTestPlugin.None());
+        assertThat(((RecipeTestPlugin.Reinforcement) sound.read("phases.grpo.advantage=none")
                                 .phases()
                                 .get(1))
                         .advantage())
-                .isEqualTo(new TestPlugin.None());
+                .isEqualTo(new RecipeTestPlugin.None());
         assertThat(sound.read("models.policy={type: pretrained, path: /models/a=b, prompts: plain, adapter: none}")
                         .models())
                 .isEqualTo(Map.of(

@@ -14,7 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 
 class RecipeReaderTest {
-    private final RecipeText sound = RecipeText.sound();
+    private final TestRecipes sound = TestRecipes.sound();
 
     @Test
     void readsTheEngineWithTheFormerValuesOfAbsentKeys() {
@@ -47,27 +47,28 @@ class RecipeReaderTest {
                 .isEqualTo(Map.of(
                         "policy",
                         new ModelRecipe.RandomLlama("0123456789+=", 64, 176, 2, 4, 2, 32, 10_000, true, 0.02, "")));
-        assertThat(recipe.task()).isEqualTo(new TestPlugin.Addition(99));
-        assertThat(recipe.rewards()).isEqualTo(Map.of("correct", new TestPlugin.ExactMatch()));
+        assertThat(recipe.task()).isEqualTo(new RecipeTestPlugin.Addition(99));
+        assertThat(recipe.rewards()).isEqualTo(Map.of("correct", new RecipeTestPlugin.ExactMatch()));
         assertThat(recipe.evaluators())
                 .isEqualTo(Map.of(
-                        "held-out", new TestPlugin.PassAtK(256, List.of(1, 4), new SamplingSettings(1, 0, 1, 0, 8))));
+                        "held-out",
+                        new RecipeTestPlugin.PassAtK(256, List.of(1, 4), new SamplingSettings(1, 0, 1, 0, 8))));
         assertThat(recipe.checkpoints()).isEqualTo(new CheckpointRecipe(10, 2, "held-out/pass@1", 0));
         ScheduleRecipe constant = new ScheduleRecipe(ScheduleRecipe.Shape.CONSTANT, 5, 1);
         assertThat(recipe.phases().get(0))
-                .isEqualTo(new TestPlugin.Supervised(
+                .isEqualTo(new RecipeTestPlugin.Supervised(
                         "warm-up",
                         "policy",
                         20,
                         256,
-                        new TestPlugin.CrossEntropy(),
+                        new RecipeTestPlugin.CrossEntropy(),
                         new OptimizerRecipe(0.001, 0.9, 0.95, 1e-8, 0, 1, constant),
                         Interval.of(0)));
     }
 
     @Test
     void aSeriesIsDecidedByWhatIsMeasured() {
-        RecipeText series = sound.with("scheduled: none", """
+        TestRecipes series = sound.with("scheduled: none", """
             scheduled:
               type: series
               new-data: {type: partition, name: date, leave-newest: true}
@@ -192,7 +193,7 @@ class RecipeReaderTest {
     @Test
     void constructorThatThrowsSomethingElseIsToldByName() {
         assertThat(sound.with("clip-high: 0.2", "clip-high: 10").refusal())
-                .isEqualTo("Cannot construct org.waggle.common.recipe.TestPlugin$ClippedRatio:"
+                .isEqualTo("Cannot construct org.waggle.common.recipe.RecipeTestPlugin$ClippedRatio:"
                         + " java.lang.IllegalStateException: defect, recipe.yaml line 61 (phases[1].objective)");
     }
 
@@ -231,7 +232,7 @@ class RecipeReaderTest {
 
     @Test
     void aCopyComesAfterAPhaseOfWhatItCopies() {
-        RecipeText copied = sound.with("models:\n", "models:\n  ahead: {type: copy, model: policy}\n");
+        TestRecipes copied = sound.with("models:\n", "models:\n  ahead: {type: copy, model: policy}\n");
         assertThat(copied.with("model: policy\n    steps: 10", "model: ahead\n    steps: 10")
                         .read()
                         .prompts())
@@ -274,14 +275,14 @@ class RecipeReaderTest {
     }
 
     private String objected(String path, String override) {
-        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new TestPlugin()));
+        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new RecipeTestPlugin()));
         try {
             return "not refused: "
                     + reader.read(
                             "recipe.yaml",
                             sound.text(),
                             List.of(override),
-                            recipe -> Optional.of(new Objection(path, "It lacks 2")));
+                            recipe -> Optional.of(new DeferredRecipeError(path, "It lacks 2")));
         } catch (RunException e) {
             return String.valueOf(e.getMessage());
         }

@@ -12,7 +12,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 
 class RecipeReferenceTest {
-    private final Map<String, String> pages = RecipeReference.pages(ComponentRegistry.of(new TestPlugin()));
+    private final Map<String, String> pages = RecipeReference.pages(ComponentRegistry.of(new RecipeTestPlugin()));
 
     @Test
     void explainsEveryKeyOfTheFile() {
@@ -83,7 +83,8 @@ class RecipeReferenceTest {
                 throw new UnsupportedOperationException("only explained");
             }
         }
-        ComponentRegistry registry = ComponentRegistry.of(new TestPlugin()).add(Reward.class, "silent", Silent.class);
+        ComponentRegistry registry =
+                ComponentRegistry.of(new RecipeTestPlugin()).add(Reward.class, "silent", Silent.class);
 
         assertThatThrownBy(() -> RecipeReference.pages(registry))
                 .isInstanceOf(IllegalStateException.class)

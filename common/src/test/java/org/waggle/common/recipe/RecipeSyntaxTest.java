@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 class RecipeSyntaxTest {
     private static final String RECIPE_OR_MESSAGE = "^not refused: Recipe|recipe\\.yaml";
 
-    private final RecipeText sound = RecipeText.sound();
+    private final TestRecipes sound = TestRecipes.sound();
 
     @Test
     void emptyFileIsRefused() {
         String message = "Cannot read recipe.yaml: it is empty (start from one of recipes/)";
 
-        assertThat(new RecipeText("").refusal()).isEqualTo(message);
-        assertThat(new RecipeText("# nothing yet\n").refusal()).isEqualTo(message);
+        assertThat(new TestRecipes("").refusal()).isEqualTo(message);
+        assertThat(new TestRecipes("# nothing yet\n").refusal()).isEqualTo(message);
     }
 
     @Test
     void fileThatIsNoMapIsRefused() {
-        assertThat(new RecipeText("hello\n").refusal())
+        assertThat(new TestRecipes("hello\n").refusal())
                 .isEqualTo("Invalid recipe: hello (must be a map of name, seed, models, task, environment, episodes,"
                         + " rewards, evaluators, validation, engine, checkpoints, nodes, exchange, scheduled, trackers,"
                         + " rollouts, phases), recipe.yaml line 1");
@@ -37,7 +37,7 @@ class RecipeSyntaxTest {
 
     @Test
     void secondDocumentIsRefused() {
-        assertThat(new RecipeText(sound.text() + "---\nname: other\n").refusal())
+        assertThat(new TestRecipes(sound.text() + "---\nname: other\n").refusal())
                 .isEqualTo("Cannot read recipe.yaml line 76: it has more than one YAML document (remove '---')");
     }
 
@@ -64,7 +64,7 @@ class RecipeSyntaxTest {
 
     @Test
     void anAliasIsACopyOfWhatItsAnchorNames() {
-        RecipeText written = sound.with("steps: 20", "steps: &steps 20").with("steps: 10", "steps: *steps");
+        TestRecipes written = sound.with("steps: 20", "steps: &steps 20").with("steps: 10", "steps: *steps");
 
         assertThat(written.read())
                 .isEqualTo(sound.with("steps: 10", "steps: 20").read());
@@ -96,7 +96,7 @@ class RecipeSyntaxTest {
             bomb.append("a%d: &a%d [%s]\n".formatted(i, i, String.join(", ", Collections.nCopies(10, before))));
         }
 
-        assertThat(new RecipeText(bomb.toString()).refusal())
+        assertThat(new TestRecipes(bomb.toString()).refusal())
                 .isEqualTo("Cannot read recipe.yaml: its aliases expand to more than 10000 values (too large for a"
                         + " recipe)");
     }
@@ -140,7 +140,7 @@ class RecipeSyntaxTest {
 
     @Test
     void lineEndsOfWindowsAndAByteOrderMarkChangeNothing() {
-        assertThat(new RecipeText("\uFEFF" + sound.text().replace("\n", "\r\n")).read())
+        assertThat(new TestRecipes("\uFEFF" + sound.text().replace("\n", "\r\n")).read())
                 .isEqualTo(sound.read());
     }
 
@@ -148,7 +148,7 @@ class RecipeSyntaxTest {
     void aRecipeCutAnywhereGivesARecipeOrOneMessage() {
         String text = sound.text();
         for (int length = 0; length < text.length() - 1; length += 3) {
-            assertThat(new RecipeText(text.substring(0, length)).refusal()).containsPattern(RECIPE_OR_MESSAGE);
+            assertThat(new TestRecipes(text.substring(0, length)).refusal()).containsPattern(RECIPE_OR_MESSAGE);
         }
     }
 
@@ -158,7 +158,7 @@ class RecipeSyntaxTest {
         for (int gone = 0; gone < lines.size(); gone++) {
             List<String> rest = new ArrayList<>(lines);
             rest.remove(gone);
-            assertThat(new RecipeText(String.join("\n", rest)).refusal())
+            assertThat(new TestRecipes(String.join("\n", rest)).refusal())
                     .as("without line %d: %s", gone + 1, lines.get(gone))
                     .containsPattern("recipe\\.yaml line \\d+");
         }
@@ -170,7 +170,7 @@ class RecipeSyntaxTest {
         String strays = ":-#'\"[]{}&*!|>%@`\t,?~\\ \n";
         for (int at = 0; at < text.length(); at += 3) {
             String stray = strays.substring(at / 3 % strays.length(), at / 3 % strays.length() + 1);
-            String message = new RecipeText(text.substring(0, at) + stray + text.substring(at)).refusal();
+            String message = new TestRecipes(text.substring(0, at) + stray + text.substring(at)).refusal();
             assertThat(message).containsPattern(RECIPE_OR_MESSAGE);
         }
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** What stands where a value of another type is wanted. */
 class RecipeValueTest {
-    private final RecipeText sound = RecipeText.sound();
+    private final TestRecipes sound = TestRecipes.sound();
 
     @Test
     void numberForTextWantsQuotes() {

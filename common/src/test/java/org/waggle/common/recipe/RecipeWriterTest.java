@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.spi.ComponentRegistry;
 
 class RecipeWriterTest {
-    private final RecipeText sound = RecipeText.sound();
-    private final RecipeWriter writer = new RecipeWriter(ComponentRegistry.of(new TestPlugin()));
+    private final TestRecipes sound = TestRecipes.sound();
+    private final RecipeWriter writer = new RecipeWriter(ComponentRegistry.of(new RecipeTestPlugin()));
 
     @Test
     void whatIsWrittenReadsBackEqual() {
         Recipe recipe = sound.read();
 
-        assertThat(new RecipeText(writer.write(recipe)).read()).isEqualTo(recipe);
+        assertThat(new TestRecipes(writer.write(recipe)).read()).isEqualTo(recipe);
     }
 
     @Test
@@ -116,7 +116,8 @@ class RecipeWriterTest {
 
         assertThatThrownBy(() -> ignorant.write(sound.read()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("Cannot name org.waggle.common.recipe.TestPlugin$Addition: it isn't registered as a Task");
+                .hasMessage(
+                        "Cannot name org.waggle.common.recipe.RecipeTestPlugin$Addition: it isn't registered as a Task");
     }
 
     private ModelRecipe reread(ModelRecipe model) {
@@ -139,7 +140,7 @@ class RecipeWriterTest {
                 recipe.trackers(),
                 recipe.rollouts(),
                 recipe.phases());
-        Recipe read = new RecipeText(writer.write(changed)).read();
+        Recipe read = new TestRecipes(writer.write(changed)).read();
         return Objects.requireNonNull(read.models().get("policy"));
     }
 }

@@ -37,7 +37,7 @@ class StateReplicasTest {
         assertThat(StateReplicas.max(value)).isEqualTo(max);
     }
 
-    private static GivenRecipe given(String yaml) {
-        return new GivenRecipe("a", false, YamlText.sorted(RecipeReader.parsed("a.yaml", yaml)));
+    private static RawRecipe given(String yaml) {
+        return new RawRecipe("a", false, YamlText.sorted(RecipeReader.parsed("a.yaml", yaml)));
     }
 }

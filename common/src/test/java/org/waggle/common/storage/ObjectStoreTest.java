@@ -65,9 +65,9 @@ class ObjectStoreTest {
     @Test
     void onlyWhatEmptiesFilesFirstIsWarnedOf() {
         assertThat(storage.weakness(file)).isEmpty();
-        assertThat(Replacing.of("hdfs")).isEqualTo(Replacing.RENAMED);
-        assertThat(Replacing.of("s3a")).isEqualTo(Replacing.CLOSED);
-        assertThat(Replacing.of("abfss")).isEqualTo(Replacing.EMPTIED);
+        assertThat(ReplaceMode.of("hdfs")).isEqualTo(ReplaceMode.RENAMED);
+        assertThat(ReplaceMode.of("s3a")).isEqualTo(ReplaceMode.CLOSED);
+        assertThat(ReplaceMode.of("abfss")).isEqualTo(ReplaceMode.EMPTIED);
     }
 
     @Test

@@ -29,7 +29,7 @@ class CrowdedFolderTest {
             eve.publish(1, Meeting.groups(1, 50, 2));
             GuardedFileSystem.forbidReading(meeting.storage.configuration(), ".*" + peer(meeting, "eve") + ".*");
 
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups())
                     .hasSize(2)
                     .allSatisfy(taken -> assertThat(taken.source().peer()).isEqualTo(peer(meeting, "bob")));
@@ -38,11 +38,13 @@ class CrowdedFolderTest {
                 assertThat(refused.peer()).isEmpty();
                 assertThat(refused.detail()).contains("Permission denied");
             });
-            assertThat(ada.settle(1, drawn, Drawn.Use.all(2, 0)).lines()).isEmpty();
+            assertThat(ada.settle(1, drawn, DrawResult.Use.all(2, 0)).lines()).isEmpty();
 
             GuardedFileSystem.forbidReading(meeting.storage.configuration(), "");
-            assertThat(ada.draw(1 + Resting.ROUNDS, new Seed(1), 9).groups()).isEmpty();
-            assertThat(ada.draw(2 + Resting.ROUNDS, new Seed(1), 9).groups()).hasSize(2);
+            assertThat(ada.draw(1 + FileBackoff.ROUNDS, new Seed(1), 9).groups())
+                    .isEmpty();
+            assertThat(ada.draw(2 + FileBackoff.ROUNDS, new Seed(1), 9).groups())
+                    .hasSize(2);
         }
     }
 
@@ -61,9 +63,9 @@ class CrowdedFolderTest {
                     .extracting(taken -> taken.group().round())
                     .containsExactly(2, 2);
             GuardedFileSystem.forbidReading(meeting.storage.configuration(), PeerFolder.LAYOUT);
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
-            assertThat(drawn).isEqualTo(Drawn.NONE);
-            assertThat(ada.settle(1, drawn, Drawn.Use.all(0, 0)).lines())
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
+            assertThat(drawn).isEqualTo(DrawResult.NONE);
+            assertThat(ada.settle(1, drawn, DrawResult.Use.all(0, 0)).lines())
                     .singleElement()
                     .asString()
                     .startsWith("Cannot fetch groups in this round: Cannot read guarded:");
@@ -86,7 +88,7 @@ class CrowdedFolderTest {
             assertThat(pipe.waitFor(10, TimeUnit.SECONDS)).isTrue();
             bob.publish(1, Meeting.groups(1, 0, 2));
 
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
             assertThat(drawn.refused()).isEmpty();
             assertThat(drawn.cost().files()).isEqualTo(1);
@@ -109,13 +111,13 @@ class CrowdedFolderTest {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "no batch file");
         try (PeerFolder ada = meeting.join("ada")) {
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.ENVELOPE, 1));
             Files.delete(file);
             Process pipe = new ProcessBuilder("mkfifo", file.toString()).start();
             assertThat(pipe.waitFor(10, TimeUnit.SECONDS)).isTrue();
 
-            ada.settle(1, drawn, Drawn.Use.all(0, 0));
+            ada.settle(1, drawn, DrawResult.Use.all(0, 0));
             assertThat(meeting.storage.exists(new org.apache.hadoop.fs.Path(meeting.exchange("ada"), "quarantine")))
                     .isFalse();
         }
@@ -134,7 +136,7 @@ class CrowdedFolderTest {
 
             assertThat(new SwarmFiles(meeting.storage, meeting.swarm()).list(meeting.swarm()))
                     .hasSize(SwarmFiles.MOST_NAMES);
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
             assertThat(drawn.cost().names()).isLessThan(SwarmFiles.MOST_NAMES + 50);
         }

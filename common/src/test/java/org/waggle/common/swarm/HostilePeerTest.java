@@ -45,7 +45,7 @@ class HostilePeerTest {
         byte[] file = file(groups);
         file[file.length - 1] ^= 1;
         put(file);
-        Drawn drawn = assertRefused(Rejection.SIGNATURE);
+        DrawResult drawn = assertRefused(Rejection.SIGNATURE);
         assertThat(drawn.refused().get(0).peer()).isEmpty();
     }
 
@@ -75,7 +75,7 @@ class HostilePeerTest {
                 name.text());
         meeting.storage.makeFolder(elsewhere.getParent());
         meeting.storage.replace(elsewhere, file(groups));
-        Drawn drawn = draw();
+        DrawResult drawn = draw();
         assertThat(drawn.groups()).isEmpty();
         assertThat(drawn.cost().files()).isZero();
     }
@@ -84,10 +84,10 @@ class HostilePeerTest {
     void aGroupPublishedAgainIsAReplayAndUsedOnce() {
         put(file(groups));
         try (PeerFolder ada = meeting.join("ada")) {
-            ada.settle(1, ada.draw(1, new Seed(1), 9), Drawn.Use.all(2, 0));
+            ada.settle(1, ada.draw(1, new Seed(1), 9), DrawResult.Use.all(2, 0));
             meeting.nowMillis += 1000;
             put(file(groups));
-            Drawn again = ada.draw(2, new Seed(1), 9);
+            DrawResult again = ada.draw(2, new Seed(1), 9);
             assertThat(again.groups()).isEmpty();
             assertThat(again.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
         }
@@ -178,7 +178,7 @@ class HostilePeerTest {
                 new RandomAccessFile(name.path(meeting.swarm()).toUri().getPath(), "rw")) {
             file.setLength(1L << 31);
         }
-        Drawn drawn = assertRefused(Rejection.TOO_LARGE);
+        DrawResult drawn = assertRefused(Rejection.TOO_LARGE);
         assertThat(drawn.cost().bytes()).isZero();
     }
 
@@ -193,7 +193,7 @@ class HostilePeerTest {
         OfferName name = name(groups);
         OfferName claimed = new OfferName(name.createdMillis(), name.peer(), name.node(), name.round(), 999_999);
         meeting.put(claimed, file(groups));
-        Drawn drawn = assertRefused(Rejection.MISPLACED);
+        DrawResult drawn = assertRefused(Rejection.MISPLACED);
         assertThat(drawn.cost().files()).isEqualTo(1);
     }
 
@@ -277,7 +277,7 @@ class HostilePeerTest {
     void anUnfinishedFileIsNotThereYetAndATornOneNeverWas() {
         byte[] file = file(groups);
         put(java.util.Arrays.copyOf(file, file.length - 9));
-        Drawn early = draw();
+        DrawResult early = draw();
         assertThat(early.groups()).isEmpty();
         assertThat(early.refused()).isEmpty();
         meeting.nowMillis += 61_000;
@@ -293,7 +293,7 @@ class HostilePeerTest {
                 meeting.nowMillis += 1_000;
                 put(file(List.of(withProblem(new Problem("1+1000", "1+1000=", "7", Map.of())))));
                 PeerFolder.Settled settled =
-                        ada.settle(round, ada.draw(round, new Seed(round), 9), Drawn.Use.all(0, 0));
+                        ada.settle(round, ada.draw(round, new Seed(round), 9), DrawResult.Use.all(0, 0));
                 lines = settled.lines();
                 muted = settled.muted();
             }
@@ -310,14 +310,14 @@ class HostilePeerTest {
         }
     }
 
-    private Drawn draw() {
+    private DrawResult draw() {
         try (PeerFolder ada = meeting.join("ada")) {
             return ada.draw(1, new Seed(1), 9);
         }
     }
 
-    private Drawn assertRefused(Rejection reason) {
-        Drawn drawn = draw();
+    private DrawResult assertRefused(Rejection reason) {
+        DrawResult drawn = draw();
         assertThat(drawn.groups()).isEmpty();
         assertThat(drawn.rejected().keySet()).containsExactly(reason);
         return drawn;

@@ -120,8 +120,8 @@ final class Meeting {
         return Map.of(TASK, List.of(new Sums()));
     }
 
-    Checks checks() {
-        return new Checks(meet(), new Trust(true, java.util.Set.of()), tasks());
+    BatchValidator checks() {
+        return new BatchValidator(meet(), new Trust(true, java.util.Set.of()), tasks());
     }
 
     /** Groups of a round about sums from {@code first} + 1000 on. */
@@ -134,8 +134,8 @@ final class Meeting {
     }
 
     /** The groups of a draw. */
-    static List<SharedGroup> groups(Drawn drawn) {
-        return drawn.groups().stream().map(Drawn.Taken::group).toList();
+    static List<SharedGroup> groups(DrawResult drawn) {
+        return drawn.groups().stream().map(DrawResult.Taken::group).toList();
     }
 
     static SharedGroup group(int round, int ordinal, int left, String text) {

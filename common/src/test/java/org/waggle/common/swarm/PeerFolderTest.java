@@ -42,7 +42,7 @@ class PeerFolderTest {
 
             assertThat(Meeting.groups(bob.draw(6, new Seed(1), 10)))
                     .containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 0, 3));
-            Drawn drawn = ada.draw(2, new Seed(1), 10);
+            DrawResult drawn = ada.draw(2, new Seed(1), 10);
             assertThat(Meeting.groups(drawn)).containsExactlyInAnyOrderElementsOf(Meeting.groups(5, 100, 2));
             assertThat(drawn.groups().get(0).source().peer())
                     .isEqualTo(meeting.identity("bob").key().fingerprint());
@@ -56,9 +56,9 @@ class PeerFolderTest {
                 PeerFolder bob = meeting.join("bob")) {
             bob.publish(1, Meeting.groups(1, 0, 5));
 
-            Drawn first = ada.draw(1, new Seed(1), 4);
-            ada.settle(1, first, Drawn.Use.all(2, 0));
-            Drawn second = ada.draw(2, new Seed(2), 10);
+            DrawResult first = ada.draw(1, new Seed(1), 4);
+            ada.settle(1, first, DrawResult.Use.all(2, 0));
+            DrawResult second = ada.draw(2, new Seed(2), 10);
 
             Set<SharedGroup> looked = new HashSet<>(Meeting.groups(first).subList(0, 2));
             assertThat(first.groups()).hasSize(4);
@@ -77,9 +77,9 @@ class PeerFolderTest {
             }
             // Each look gives at least 64 offers, or all there are: 192 in three.
             for (int round = 1; round <= 3; round++) {
-                Drawn drawn = ada.draw(round, new Seed(round), 64);
+                DrawResult drawn = ada.draw(round, new Seed(round), 64);
                 assertThat(drawn.groups()).hasSize(64);
-                ada.settle(round, drawn, Drawn.Use.all(64, 0));
+                ada.settle(round, drawn, DrawResult.Use.all(64, 0));
             }
             assertThat(ada.draw(4, new Seed(4), 64).groups()).isEmpty();
             bob.publish(13, Meeting.groups(13, 500, 2));
@@ -146,21 +146,21 @@ class PeerFolderTest {
 
     @Test
     void aRoundThatIsMadeAgainDrawsTheSameAndPublishesOnce() {
-        Drawn drawn;
+        DrawResult drawn;
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             bob.publish(1, Meeting.groups(1, 0, 4));
             ada.publish(1, Meeting.groups(1, 50, 2));
             drawn = ada.draw(1, new Seed(1), 4);
-            ada.settle(1, drawn, Drawn.Use.all(3, 0));
+            ada.settle(1, drawn, DrawResult.Use.all(3, 0));
             bob.publish(2, Meeting.groups(2, 4, 4));
         }
         meeting.nowMillis += 5_000;
         try (PeerFolder again = meeting.join("ada")) {
             again.publish(1, Meeting.groups(1, 50, 2));
-            Drawn redrawn = again.draw(1, new Seed(99), 4);
+            DrawResult redrawn = again.draw(1, new Seed(99), 4);
             assertThat(Meeting.groups(redrawn)).isEqualTo(Meeting.groups(drawn).subList(0, 3));
-            again.settle(1, redrawn, Drawn.Use.all(3, 0));
+            again.settle(1, redrawn, DrawResult.Use.all(3, 0));
 
             assertThat(meeting.files()).hasSize(3);
             assertThat(Meeting.groups(again.draw(2, new Seed(1), 9)))
@@ -193,8 +193,8 @@ class PeerFolderTest {
     }
 
     private static PeerFolder.Settled settle(PeerFolder folder, int round, double reward) {
-        Drawn drawn = folder.draw(round, new Seed(round), 4);
-        return folder.settle(round, drawn, Drawn.Use.all(drawn.groups().size(), reward));
+        DrawResult drawn = folder.draw(round, new Seed(round), 4);
+        return folder.settle(round, drawn, DrawResult.Use.all(drawn.groups().size(), reward));
     }
 
     @Test
@@ -203,8 +203,8 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             bob.publish(1, Meeting.groups(1, 0, 4));
-            Drawn first = ada.draw(1, new Seed(1), 4);
-            ada.settle(1, first, Drawn.Use.all(4, 0));
+            DrawResult first = ada.draw(1, new Seed(1), 4);
+            ada.settle(1, first, DrawResult.Use.all(4, 0));
             drawn = Meeting.groups(first);
         }
         meeting.storage.delete(meeting.swarm());
@@ -249,12 +249,12 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             bob.publish(1, Meeting.groups(1, 0, 4));
-            Drawn drawn = ada.draw(1, new Seed(1), 4);
+            DrawResult drawn = ada.draw(1, new Seed(1), 4);
             TreeMap<Integer, Rejection> unusable = new TreeMap<>();
             for (int place = 0; place < 4; place++) {
                 unusable.put(place, Rejection.NOT_ENCODABLE);
             }
-            PeerFolder.Settled settled = ada.settle(1, drawn, new Drawn.Use(4, unusable, List.of(), 0));
+            PeerFolder.Settled settled = ada.settle(1, drawn, new DrawResult.Use(4, unusable, List.of(), 0));
             assertThat(settled.rejected()).isEqualTo(Map.of(Rejection.NOT_ENCODABLE, 4));
             assertThat(settled.muted()).isEqualTo(1);
         }
@@ -272,7 +272,7 @@ class PeerFolderTest {
                 PeerFolder eve = meeting.join("eve")) {
             bob.publish(1, Meeting.groups(1, 0, 2));
             eve.publish(1, Meeting.groups(1, 10, 2));
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(Meeting.groups(drawn)).containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 0, 2));
             assertThat(drawn.cost().files()).isEqualTo(1);
         }
@@ -285,9 +285,9 @@ class PeerFolderTest {
                 PeerFolder eve = meeting.join("eve")) {
             bob.publish(1, Meeting.groups(1, 0, 2));
             eve.publish(1, Meeting.groups(1, 0, 2));
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(4);
-            PeerFolder.Settled settled = ada.settle(1, drawn, Drawn.Use.all(4, 0));
+            PeerFolder.Settled settled = ada.settle(1, drawn, DrawResult.Use.all(4, 0));
             assertThat(settled.duplicates()).isEqualTo(2);
             assertThat(settled.lines()).isEmpty();
         }
@@ -299,14 +299,14 @@ class PeerFolderTest {
                 PeerFolder bob = meeting.join("bob")) {
             bob.publish(1, Meeting.groups(1, 0, 2));
             bob.publish(2, Meeting.groups(2, 0, 2));
-            Drawn drawn = ada.draw(1, new Seed(1), 9);
+            DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
             assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
-            ada.settle(1, drawn, Drawn.Use.all(2, 0));
+            ada.settle(1, drawn, DrawResult.Use.all(2, 0));
             bob.publish(3, Meeting.groups(3, 0, 2));
         }
         try (PeerFolder again = meeting.join("ada", meeting.meet(), 1)) {
-            Drawn drawn = again.draw(2, new Seed(1), 9);
+            DrawResult drawn = again.draw(2, new Seed(1), 9);
             assertThat(drawn.groups()).isEmpty();
             assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
             assertThat(drawn.refused())
@@ -324,13 +324,13 @@ class PeerFolderTest {
                     .singleElement()
                     .asString()
                     .startsWith("Cannot publish groups in this round: Cannot write ");
-            Drawn drawn = ada.draw(1, new Seed(1), 4);
+            DrawResult drawn = ada.draw(1, new Seed(1), 4);
             assertThat(drawn.groups()).isEmpty();
         }
     }
 
     /** The left operand of the first group's sum. */
-    private static int left(Drawn drawn) {
+    private static int left(DrawResult drawn) {
         return Integer.parseInt(Meeting.groups(drawn).get(0).problem().id().replaceFirst("\\+.*", ""));
     }
 

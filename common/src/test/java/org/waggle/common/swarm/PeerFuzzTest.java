@@ -86,7 +86,7 @@ class PeerFuzzTest {
     private @Nullable Rejection refusal(byte[] bytes, int change) {
         OfferName name =
                 meeting.header("eve", groups).name(meeting.identity("eve").key());
-        Checks checks = meeting.checks();
+        BatchValidator checks = meeting.checks();
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
             checks.examine(BatchFile.open(bytes, checks.trust()), name, meeting.nowMillis);

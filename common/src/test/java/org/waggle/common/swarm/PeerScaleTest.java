@@ -72,13 +72,13 @@ class PeerScaleTest {
     }
 
     private static Row measured(Meeting meeting, int peers) {
-        List<Drawn.Cost> costs = new ArrayList<>();
+        List<DrawResult.Cost> costs = new ArrayList<>();
         double[] millis = new double[ROUNDS];
         try (PeerFolder job = meeting.join("job")) {
             for (int round = 1; round <= ROUNDS; round++) {
                 long begin = System.nanoTime();
-                Drawn drawn = job.draw(round, new Seed(round), WANTED);
-                job.settle(round, drawn, Drawn.Use.all(drawn.groups().size(), 0));
+                DrawResult drawn = job.draw(round, new Seed(round), WANTED);
+                job.settle(round, drawn, DrawResult.Use.all(drawn.groups().size(), 0));
                 millis[round - 1] = (System.nanoTime() - begin) / 1e6;
                 costs.add(drawn.cost());
                 assertThat(drawn.groups()).hasSize(WANTED);
@@ -86,11 +86,11 @@ class PeerScaleTest {
         }
         return new Row(
                 peers,
-                median(costs.stream().mapToLong(Drawn.Cost::listings)),
-                costs.stream().mapToInt(Drawn.Cost::listings).max().orElseThrow(),
-                median(costs.stream().mapToLong(Drawn.Cost::names)),
-                median(costs.stream().mapToLong(Drawn.Cost::files)),
-                median(costs.stream().mapToLong(Drawn.Cost::bytes)),
+                median(costs.stream().mapToLong(DrawResult.Cost::listings)),
+                costs.stream().mapToInt(DrawResult.Cost::listings).max().orElseThrow(),
+                median(costs.stream().mapToLong(DrawResult.Cost::names)),
+                median(costs.stream().mapToLong(DrawResult.Cost::files)),
+                median(costs.stream().mapToLong(DrawResult.Cost::bytes)),
                 Arrays.stream(millis).sorted().toArray()[ROUNDS / 2]);
     }
 

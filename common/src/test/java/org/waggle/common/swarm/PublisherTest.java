@@ -140,7 +140,7 @@ class PublisherTest {
         assertThat(meeting.files()).hasSize(1);
         try (PeerFolder ada = meeting.join("ada")) {
             assertThat(ada.draw(1, new Seed(1), 9).groups())
-                    .extracting(Drawn.Taken::group)
+                    .extracting(DrawResult.Taken::group)
                     .containsExactlyInAnyOrderElementsOf(groups);
         }
     }

@@ -73,12 +73,12 @@ class SharedKeyTest {
         try (PeerFolder one = meeting.join(meeting.member("ada", "one", "policy"), meeting.meet());
                 PeerFolder two = meeting.join(meeting.member("ada", "two", "policy"), meeting.meet())) {
             one.publish(1, Meeting.groups(1, 0, 8));
-            Drawn drawn = two.draw(1, new Seed(1), 8);
+            DrawResult drawn = two.draw(1, new Seed(1), 8);
             TreeMap<Integer, Rejection> unusable = new TreeMap<>();
             for (int place = 0; place < 8; place++) {
                 unusable.put(place, Rejection.NOT_ENCODABLE);
             }
-            PeerFolder.Settled settled = two.settle(1, drawn, new Drawn.Use(8, unusable, List.of(), 0));
+            PeerFolder.Settled settled = two.settle(1, drawn, new DrawResult.Use(8, unusable, List.of(), 0));
             assertThat(settled.rejected()).isEqualTo(Map.of(Rejection.NOT_ENCODABLE, 8));
             assertThat(settled.muted()).isZero();
             assertThat(settled.lines()).isEmpty();

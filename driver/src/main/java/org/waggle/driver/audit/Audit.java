@@ -25,7 +25,7 @@ import org.waggle.driver.store.RolloutTable;
 public final class Audit {
     private final Storage storage;
     private final RunFolder folder;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<AuditFinding> findings = new ArrayList<>();
 
     /** Creates an audit of a run. */
     public Audit(Storage storage, RunFolder folder) {
@@ -37,7 +37,7 @@ public final class Audit {
     public AuditReport run() {
         // Read the ledger after the checkpoints: a running driver writes it before their manifests.
         List<Manifest> checkpoints = checkpoints();
-        History history = new History(checkpoints, lines(), ledger());
+        RunHistory history = new RunHistory(checkpoints, lines(), ledger());
         findings.addAll(MetricsCheck.of(history));
         findings.addAll(LedgerCheck.of(history));
         long samples = samples(history);
@@ -56,7 +56,7 @@ public final class Audit {
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         List<Manifest> all = store.list();
         store.damage()
-                .forEach((step, what) -> findings.add(new Finding("checkpoints/step-%06d".formatted(step), what)));
+                .forEach((step, what) -> findings.add(new AuditFinding("checkpoints/step-%06d".formatted(step), what)));
         return all;
     }
 
@@ -73,7 +73,7 @@ public final class Audit {
         return readable("ledger", new TreeMap<>(), new Ledger(storage, folder.ledger())::byCheckpoint);
     }
 
-    private long samples(History history) {
+    private long samples(RunHistory history) {
         RolloutTable table = new RolloutTable(storage, folder.rollouts());
         return readable("rollouts", 0L, () -> {
             SampleCheck.Checked checked = SampleCheck.of(history, new RolloutReader(table), table.steps());
@@ -86,7 +86,7 @@ public final class Audit {
      * Returns the first step with retained samples, or 0 if none were removed. Retention deletes samples with the
      * following checkpoint, but never ledger entries.
      */
-    private int samplesFrom(History history) {
+    private int samplesFrom(RunHistory history) {
         List<Integer> kept = new RolloutTable(storage, folder.rollouts()).steps();
         int first = kept.isEmpty() ? history.lastStep() + 1 : kept.get(0);
         return history.entries().stream().anyMatch(entry -> entry.step() < first) ? first : 0;
@@ -96,7 +96,7 @@ public final class Audit {
         try {
             return read.get();
         } catch (RunException e) {
-            findings.add(new Finding(where, String.valueOf(e.getMessage())));
+            findings.add(new AuditFinding(where, String.valueOf(e.getMessage())));
             return otherwise;
         }
     }

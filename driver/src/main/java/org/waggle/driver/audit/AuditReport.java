@@ -25,7 +25,7 @@ public record AuditReport(
         long entries,
         long samples,
         int samplesFrom,
-        List<Finding> findings) {
+        List<AuditFinding> findings) {
     /** Copies the findings. */
     public AuditReport {
         findings = List.copyOf(findings);

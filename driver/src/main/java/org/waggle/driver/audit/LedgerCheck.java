@@ -17,14 +17,14 @@ import org.waggle.driver.metrics.MetricsLine;
 final class LedgerCheck {
     private static final String SAMPLES = "completions/count";
 
-    private final History history;
-    private final List<Finding> findings = new ArrayList<>();
+    private final RunHistory history;
+    private final List<AuditFinding> findings = new ArrayList<>();
 
-    private LedgerCheck(History history) {
+    private LedgerCheck(RunHistory history) {
         this.history = history;
     }
 
-    static List<Finding> of(History history) {
+    static List<AuditFinding> of(RunHistory history) {
         LedgerCheck check = new LedgerCheck(history);
         check.places();
         check.uniqueness();
@@ -110,6 +110,6 @@ final class LedgerCheck {
         int file = history.ledger().tailMap(step).isEmpty()
                 ? step
                 : history.ledger().tailMap(step).firstKey();
-        findings.add(new Finding(file(file), what));
+        findings.add(new AuditFinding(file(file), what));
     }
 }

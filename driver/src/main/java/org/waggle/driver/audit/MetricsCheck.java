@@ -9,14 +9,14 @@ import org.waggle.driver.metrics.MetricsLine;
 final class MetricsCheck {
     private static final String WHERE = "metrics.jsonl";
 
-    private final History history;
-    private final List<Finding> findings = new ArrayList<>();
+    private final RunHistory history;
+    private final List<AuditFinding> findings = new ArrayList<>();
 
-    private MetricsCheck(History history) {
+    private MetricsCheck(RunHistory history) {
         this.history = history;
     }
 
-    static List<Finding> of(History history) {
+    static List<AuditFinding> of(RunHistory history) {
         MetricsCheck check = new MetricsCheck(history);
         check.lines();
         history.checkpoints().forEach(check::checkpoint);
@@ -56,6 +56,6 @@ final class MetricsCheck {
     }
 
     private void add(String what) {
-        findings.add(new Finding(WHERE, what));
+        findings.add(new AuditFinding(WHERE, what));
     }
 }

@@ -17,7 +17,7 @@ import org.waggle.driver.store.RolloutReader;
  */
 final class SampleCheck {
     private final RolloutReader reader;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<AuditFinding> findings = new ArrayList<>();
     private long samples;
 
     private SampleCheck(RolloutReader reader) {
@@ -25,7 +25,7 @@ final class SampleCheck {
     }
 
     /** The findings, and the number of samples read. */
-    record Checked(List<Finding> findings, long samples) {}
+    record Checked(List<AuditFinding> findings, long samples) {}
 
     private record Consumption(int node, String group, long update) implements Comparable<Consumption> {
         @Override
@@ -44,7 +44,7 @@ final class SampleCheck {
      *
      * @param steps the steps with stored samples
      */
-    static Checked of(History history, RolloutReader reader, List<Integer> steps) {
+    static Checked of(RunHistory history, RolloutReader reader, List<Integer> steps) {
         SampleCheck check = new SampleCheck(reader);
         Map<Integer, List<LedgerEntry>> entries =
                 history.entries().stream().collect(Collectors.groupingBy(LedgerEntry::step));
@@ -79,6 +79,6 @@ final class SampleCheck {
     }
 
     private void add(int step, String what) {
-        findings.add(new Finding("rollouts/step=%06d".formatted(step), what));
+        findings.add(new AuditFinding("rollouts/step=%06d".formatted(step), what));
     }
 }

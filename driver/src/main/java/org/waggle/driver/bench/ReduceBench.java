@@ -21,9 +21,9 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ShardUpdate;
 import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.GradientShard;
-import org.waggle.driver.state.Handover;
+import org.waggle.driver.state.LocalGradientTransfer;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.ShardCut;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.PolicyCache;
 import scala.Tuple2;
@@ -105,7 +105,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
     }
 
     private Policies step(UpdateStage updates, Policies policies) {
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         double[] rates = {optimizer.learningRate()};
         ShardUpdate update = ShardUpdate.of(List.of(optimizer), rates, List.of(1.0), cut, context.specs(), 0);
         try (GradientStage.Gradient gradient =
@@ -114,16 +114,16 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
         }
     }
 
-    private JavaRDD<Tuple2<Integer, GradientShard>> parts(ShardCut cut, Handover handover) {
+    private JavaRDD<Tuple2<Integer, GradientShard>> parts(ShardLayout cut, LocalGradientTransfer handover) {
         GradientTransport transport = context.engine().gradientTransport();
         return lanes().flatMap(lane -> lane(lane, cut, transport, handover));
     }
 
     private static Iterator<Tuple2<Integer, GradientShard>> lane(
-            int lane, ShardCut cut, GradientTransport transport, Handover handover) {
+            int lane, ShardLayout cut, GradientTransport transport, LocalGradientTransfer handover) {
         // Serialization only reads a gradient, so an executor needs just one, whichever lanes it gets.
-        FloatBuffer values =
-                GRADIENTS.computeIfAbsent(handover.equals(Handover.TRAVELLING) ? 0 : lane, of -> gradient(cut));
+        FloatBuffer values = GRADIENTS.computeIfAbsent(
+                handover.equals(LocalGradientTransfer.TRAVELLING) ? 0 : lane, of -> gradient(cut));
         return cut.shardsOf(0)
                 .map(shard -> new Tuple2<>(
                         shard,
@@ -132,7 +132,7 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
                 .iterator();
     }
 
-    private static FloatBuffer gradient(ShardCut cut) {
+    private static FloatBuffer gradient(ShardLayout cut) {
         long size = cut.shardsOf(0).mapToLong(cut::length).sum();
         FloatBuffer values = ByteBuffer.allocateDirect(Math.toIntExact(size * Float.BYTES))
                 .order(ByteOrder.nativeOrder())

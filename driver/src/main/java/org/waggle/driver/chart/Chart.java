@@ -11,7 +11,7 @@ import java.util.List;
  * @param marks events such as phase starts, ascending; the horizontal axis covers them too
  * @param range the range of the vertical axis
  */
-public record Chart(String title, String x, String y, List<Series> series, List<Mark> marks, Range range) {
+public record Chart(String title, String x, String y, List<ChartSeries> series, List<Mark> marks, Range range) {
     /** A labelled position on the horizontal axis, such as the start of a phase. */
     public record Mark(double x, String label) {}
 

@@ -16,7 +16,8 @@ public final class ChartPainter {
 
     /** Renders a line chart, with bands, error bars and gaps. */
     public static String lines(Chart chart) {
-        List<Series> series = chart.series().stream().map(Thinning::thin).toList();
+        List<ChartSeries> series =
+                chart.series().stream().map(Downsampling::thin).toList();
         Frame frame = frame(chart, series);
         Svg svg = new Svg();
         frame.draw(svg, chart);
@@ -29,13 +30,14 @@ public final class ChartPainter {
 
     /** Renders a stacked area chart, with the first series at the bottom. All series must share their x values. */
     public static String stacked(Chart chart) {
-        List<Series> parts = chart.series().stream().map(Thinning::thin).toList();
-        List<Series> areas = new ArrayList<>();
+        List<ChartSeries> parts =
+                chart.series().stream().map(Downsampling::thin).toList();
+        List<ChartSeries> areas = new ArrayList<>();
         double[] floor = new double[parts.get(0).x().length];
-        for (Series part : parts) {
+        for (ChartSeries part : parts) {
             double[] ceiling = Arrays.copyOf(floor, floor.length);
             Arrays.setAll(ceiling, place -> ceiling[place] + finite(part.y()[place]));
-            areas.add(new Series(part.label(), Series.Style.LINE, part.x(), ceiling, floor, ceiling));
+            areas.add(new ChartSeries(part.label(), ChartSeries.Style.LINE, part.x(), ceiling, floor, ceiling));
             floor = ceiling;
         }
         Frame frame = frame(chart, areas);
@@ -49,18 +51,18 @@ public final class ChartPainter {
         return figure(chart, svg.close(), "area");
     }
 
-    private static Frame frame(Chart chart, List<Series> series) {
+    private static Frame frame(Chart chart, List<ChartSeries> series) {
         DoubleStream marks = chart.marks().stream().mapToDouble(Chart.Mark::x);
         DoubleStream places = series.stream().flatMapToDouble(one -> Arrays.stream(one.x()));
         Axis x = Axis.exact(DoubleStream.concat(marks, places), Frame.TICKS);
         Axis y = switch (chart.range()) {
             case SHARE -> new Axis(0, 1, 0.2);
-            case VALUES -> Axis.rounded(series.stream().flatMapToDouble(Series::extent), Frame.TICKS);
+            case VALUES -> Axis.rounded(series.stream().flatMapToDouble(ChartSeries::extent), Frame.TICKS);
         };
         return new Frame(x, y);
     }
 
-    private static double[] places(List<Series> series) {
+    private static double[] places(List<ChartSeries> series) {
         return series.stream()
                 .flatMapToDouble(one -> Arrays.stream(one.x()))
                 .sorted()
@@ -68,7 +70,7 @@ public final class ChartPainter {
                 .toArray();
     }
 
-    private static String tip(Chart chart, List<Series> series, double x) {
+    private static String tip(Chart chart, List<ChartSeries> series, double x) {
         String values = series.stream()
                 .flatMap(one -> IntStream.range(0, one.x().length)
                         .filter(place -> one.x()[place] == x)

@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.List;
 
 /** Draws one series into a frame. */
-record Curve(Frame frame, Series series, String colour) {
+record Curve(Frame frame, ChartSeries series, String colour) {
     /** Maximum number of markers. More would overlap, so a band replaces their error bars. */
     private static final int MARKERS = 60;
 
     void draw(Svg svg) {
         boolean marked =
-                series.x().length == 1 || (series.style() == Series.Style.MARKED && series.x().length <= MARKERS);
+                series.x().length == 1 || (series.style() == ChartSeries.Style.MARKED && series.x().length <= MARKERS);
         if (series.hasSpread() && !marked) {
             svg.path("band " + colour, band());
         }

@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.recipe.GivenRecipe;
+import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.compare.Arm;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 
 /**
  * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A
@@ -21,12 +21,12 @@ import org.waggle.driver.run.RunSurroundings;
  */
 final class ArmRecipes implements ArmRuns.Arms {
     private final RecipeOptions options;
-    private final RunSurroundings around;
+    private final RunResolutionContext around;
     private final Path folder;
     private final Map<String, Kept> recipes = new TreeMap<>();
 
     /** Creates the recipes of a comparison, to be stored in {@code folder}. */
-    ArmRecipes(RecipeOptions options, RunSurroundings around, Path folder) {
+    ArmRecipes(RecipeOptions options, RunResolutionContext around, Path folder) {
         this.options = options;
         this.around = around;
         this.folder = folder;
@@ -36,7 +36,7 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
     Recipe read(String name, RecipeText text, List<String> overrides) {
-        GivenRecipe given = RecipeOptions.given(text, overrides, around);
+        RawRecipe given = RecipeOptions.given(text, overrides, around);
         Recipe recipe = isKept(name, given.text())
                 ? options.stored(around.storage(), file(name))
                 : RecipeOptions.tried(text, overrides, around);

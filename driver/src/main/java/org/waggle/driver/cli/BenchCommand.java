@@ -25,7 +25,7 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.Libtorch;
 import org.waggle.executor.engine.PlainLlama;
@@ -182,7 +182,7 @@ final class BenchCommand implements Callable<Integer> {
                 UUID.randomUUID().toString(),
                 Transfers.broadcast(context, new NodeModels(List.of(model.spec()), List.of(model.base()))),
                 StopSignal.never(),
-                StateHolding.inMemory(context, recipe.engine().gradientTransport()));
+                StateStorage.inMemory(context, recipe.engine().gradientTransport()));
         run.replication().choose(Replication.ASSUMED_UPDATE_SECONDS, context.defaultParallelism());
         return new ReduceBench(run, recipe.phases().get(0).optimizer());
     }

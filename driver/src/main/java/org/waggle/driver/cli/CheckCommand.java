@@ -18,7 +18,7 @@ import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.run.DataCheck;
 import org.waggle.driver.run.RunPlan;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.TrialEpisodes;
 import org.waggle.driver.spark.GpuSize;
 import picocli.CommandLine.Command;
@@ -86,7 +86,7 @@ final class CheckCommand implements Callable<Integer> {
         if (episodes != null && episodes < 0) {
             throw RunException.input("Invalid --episodes: %d (must be >= 0)", episodes);
         }
-        RunSurroundings around = spark.surroundings();
+        RunResolutionContext around = spark.surroundings();
         Storage storage = around.storage();
         RecipeText text = parts.recipe(recipe, storage);
         if (text.isJob()) {

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.JobRecipe;
-import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.storage.Storage;
@@ -28,7 +28,7 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.LazySpark;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -94,7 +94,7 @@ final class CompareCommand implements Callable<Integer> {
                     new ArmRuns.Target(root, file.metricName(), file.columns()),
                     read,
                     recipes.writer(),
-                    new Screen(System.out, Surface.detected()));
+                    new RunConsole(System.out, Surface.detected()));
             write(new ComparisonReport(Comparison.run(file, runner)), root, text);
             notice.finished();
         }
@@ -114,23 +114,23 @@ final class CompareCommand implements Callable<Integer> {
     }
 
     /** Returns the error of the first arm that can't run. An invalid recipe throws its own error when read. */
-    private Optional<Objection> objection(ArmsFile file, ArmRecipes read) {
+    private Optional<DeferredRecipeError> objection(ArmsFile file, ArmRecipes read) {
         return file.arms().stream()
                 .map(arm -> Files.isRegularFile(file(arm))
                         ? unmeasured(file, arm, read)
-                        : Optional.of(new Objection(
+                        : Optional.of(new DeferredRecipeError(
                                 "arms.%s.recipe".formatted(arm.name()),
                                 "Cannot read recipe %s: there is no such file".formatted(file(arm)))))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
-    private Optional<Objection> unmeasured(ArmsFile file, Arm arm, ArmRecipes read) {
+    private Optional<DeferredRecipeError> unmeasured(ArmsFile file, Arm arm, ArmRecipes read) {
         for (long seed : file.seeds()) {
             Recipe recipe = read.read(ArmRuns.name(arm, seed), text(arm), overrides(arm, seed));
             List<String> measured = measured(recipe);
             if (!measured.contains(file.metric())) {
-                return Optional.of(new Objection(
+                return Optional.of(new DeferredRecipeError(
                         "metric",
                         "Invalid metric: %s (must be one of %s, which arm %s measures)"
                                 .formatted(file.metric(), measured, arm.name())));

@@ -109,7 +109,7 @@ final class CurateCommand implements Callable<Integer> {
     }
 
     private RowTask rows(RecipeReader reader, Criteria criteria) {
-        Task task = new Spec(data)
+        Task task = new YamlArgument(data)
                 .read(
                         "DATA",
                         (source, yaml) -> reader.task(
@@ -125,7 +125,7 @@ final class CurateCommand implements Callable<Integer> {
     }
 
     private Criteria criteria(RecipeReader reader) {
-        RewardRecipe main = new Spec(reward).read("--reward", reader::rewards);
+        RewardRecipe main = new YamlArgument(reward).read("--reward", reader::rewards);
         if (gold == null) {
             if (judge != null) {
                 throw RunException.input(
@@ -143,8 +143,8 @@ final class CurateCommand implements Callable<Integer> {
         }
         return new Criteria.Consistency(
                 main,
-                new Spec(gold).read("--gold", reader::rewards),
-                Optional.ofNullable(judge).map(spec -> new Spec(spec).read("--judge", reader::rewards)));
+                new YamlArgument(gold).read("--gold", reader::rewards),
+                Optional.ofNullable(judge).map(spec -> new YamlArgument(spec).read("--judge", reader::rewards)));
     }
 
     private static double share(String option, @Nullable Double given, double otherwise) {

@@ -24,9 +24,9 @@ import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.ModelLoss;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.StopSignal;
-import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
@@ -226,8 +226,8 @@ final class EvaluateCommand implements Callable<Integer> {
 
     private int measure(InferenceModel opened, TaskRecipe spec, Optional<EpisodeRunner> episodes) {
         Seed seed = new Seed(recipes.seed().orElse(0));
-        try (Generator local = Generator.open(opened, spark.gpu(), ModelOptions::printHint)) {
-            Together evaluator = task.evaluator(spec, local, seed);
+        try (InferenceGenerator local = InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint)) {
+            CombinedEvaluator evaluator = task.evaluator(spec, local, seed);
             Optional<SamplerRunner> search =
                     task.sampler(spark.surroundings(), opened.spec(), evaluator.sampling(), seed);
             SortedMap<String, Measurement> measured = new TaskEvaluation(

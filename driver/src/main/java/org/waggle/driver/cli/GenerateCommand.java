@@ -27,7 +27,7 @@ import org.waggle.driver.report.TranscriptLine;
 import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.OpenPolicy;
@@ -134,7 +134,7 @@ final class GenerateCommand implements Callable<Integer> {
             play(saved, problems, named.get());
             return 0;
         }
-        try (Generator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
+        try (InferenceGenerator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
             SamplingSettings settings =
                     sampling.settings(open.generation(), open.room(problems), search.areGiven() ? 1 : 0);
             Seed draws = new Seed(seed).at("generate");
@@ -142,7 +142,7 @@ final class GenerateCommand implements Callable<Integer> {
                 SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
                 List<Sampler.Request> requests = open.requests(
                         asConversations(problems), samples, runner.sampler().settings(), draws);
-                printSearched(runner.run(open.policy(), requests, Generator.SLOTS));
+                printSearched(runner.run(open.policy(), requests, InferenceGenerator.SLOTS));
             } else if (problems.size() * samples == 1) {
                 stream(open, problems.get(0), settings, draws);
             } else {
@@ -177,8 +177,8 @@ final class GenerateCommand implements Callable<Integer> {
         }
     }
 
-    private Generator open(InferenceModel formatted) {
-        return Generator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
+    private InferenceGenerator open(InferenceModel formatted) {
+        return InferenceGenerator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
                 .today();
     }
 
@@ -190,7 +190,7 @@ final class GenerateCommand implements Callable<Integer> {
         }
         EpisodeRunner.requireChatTemplate(saved.spec());
         try (LazySpark spark = new SparkOptions().lazily("generate");
-                Generator open = open(saved.chat(system, Map.of()))) {
+                InferenceGenerator open = open(saved.chat(system, Map.of()))) {
             Seed draws = new Seed(seed).at("generate");
             printEpisodes(open.play(problems, samples, sampling.ofEpisodes(open, 0), draws, named.runner(spark)));
         }
@@ -222,7 +222,7 @@ final class GenerateCommand implements Callable<Integer> {
         return said.stream().map(text -> new Problem(text, text, "", Map.of())).toList();
     }
 
-    private void stream(Generator open, Problem problem, SamplingSettings settings, Seed draws) {
+    private void stream(InferenceGenerator open, Problem problem, SamplingSettings settings, Seed draws) {
         System.out.print(shownBefore(problem));
         StringBuilder said = new StringBuilder();
         open.stream(problem, settings, draws, piece -> {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.tokenizer.Tokenizer;
 import picocli.CommandLine.Option;
 
@@ -72,7 +72,7 @@ final class GenerationOptions {
     /**
      * Returns the settings for episodes. Ignores the model's completion limit, which does not allow for observations.
      */
-    SamplingSettings ofEpisodes(Generator model, double usual) {
+    SamplingSettings ofEpisodes(InferenceGenerator model, double usual) {
         return withLength(
                 model.generation(),
                 EpisodeRunner.defaultMaxTokens(model.policy().spec()),

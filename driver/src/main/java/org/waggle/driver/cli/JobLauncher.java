@@ -22,7 +22,7 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.ArmRuns;
 import org.waggle.driver.run.JobRun;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.stage.StopSignal;
 
@@ -144,6 +144,6 @@ final class JobLauncher {
             new StoredPaths(storage, folder).store(recipe);
             storage.replace(folder.recipe(), recipes.write(recipe).getBytes(StandardCharsets.UTF_8));
         }
-        return new JobRun(context, recipe, folder, new Screen(System.out, Surface.detected()), stop).run(lease);
+        return new JobRun(context, recipe, folder, new RunConsole(System.out, Surface.detected()), stop).run(lease);
     }
 }

@@ -12,7 +12,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.driver.evaluation.JsonLine;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenScores;
-import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.policy.OpenPolicy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +57,7 @@ final class LogprobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Generator model = Generator.open(
+        try (InferenceGenerator model = InferenceGenerator.open(
                 precision.applyTo(choice.read(Storages.open(), source)),
                 gpu.ofThisProcess(),
                 ModelOptions::printHint)) {

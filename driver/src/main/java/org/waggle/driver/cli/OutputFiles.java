@@ -19,8 +19,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.GroupSampling;
-import org.waggle.executor.rollout.PromptRoom;
 import org.waggle.executor.score.SamplerRunner;
 
 /**
@@ -41,7 +41,9 @@ record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
         storage.makeFolder(index.getParent());
         for (int i = 0; i < problems.size(); i++) {
             Problem problem = problems.get(i);
-            int[] prompt = new PromptRoom(policy.spec(), runner.sampler().settings()).tokens(policy.prompts(), problem);
+            int[] prompt = new ContextLengthCheck(
+                            policy.spec(), runner.sampler().settings())
+                    .tokens(policy.prompts(), problem);
             Request request = new Request(problem, prompt, 0, samples, seed.at(i), 0);
             Group group = sampling.run(policy, 0, List.of(new GroupId(1, 0, i)), List.of(request))
                     .get(0);

@@ -5,7 +5,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RecipeKeys;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.driver.run.EnvironmentSpec;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.executor.model.RunFolders;
 
 /**
@@ -13,8 +13,8 @@ import org.waggle.executor.model.RunFolders;
  *
  * @param source a run folder, a YAML file or inline YAML
  */
-record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions options, RunSurroundings around) {
-    static PlayedRecipe read(String source, RecipeOptions options, RunSurroundings around) {
+record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions options, RunResolutionContext around) {
+    static PlayedRecipe read(String source, RecipeOptions options, RunResolutionContext around) {
         return new PlayedRecipe(
                 source, EnvironmentSpec.read(around, "RECIPE", source, options.overrides()), options, around);
     }

@@ -16,7 +16,7 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ProblemsRecipe;
 import org.waggle.common.spi.Task;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.task.RowTask;
 import picocli.CommandLine.Option;
 
@@ -65,7 +65,7 @@ final class ProblemOptions {
                 .run()
                 .filter(run -> played.options().overrides().stream().noneMatch(set -> set.startsWith("task")))
                 .map(RunFolder::data);
-        Needs needs = Needs.NONE
+        RequiredColumns needs = RequiredColumns.NONE
                 .with(rewards.readingColumns())
                 .with(played.environment().recipe().environment());
         return of(files.read(recipe.task(), null, needs, snapshot), new Seed(recipe.seed()));

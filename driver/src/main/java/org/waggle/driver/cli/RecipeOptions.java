@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.GivenRecipe;
+import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeEncoding;
 import org.waggle.common.recipe.RecipeReader;
@@ -18,7 +18,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.executor.BuiltinPlugin;
 import picocli.CommandLine.Option;
@@ -48,7 +48,7 @@ final class RecipeOptions {
     }
 
     /** Resolves a recipe for training, and validates its models and first problems. */
-    static Recipe tried(RecipeText recipe, List<String> overrides, RunSurroundings around) {
+    static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
         Recipe tried = new RecipeReader(components, around)
@@ -58,12 +58,12 @@ final class RecipeOptions {
     }
 
     /** Parses a recipe with its overrides, without inspecting its models or data. */
-    static GivenRecipe given(RecipeText recipe, List<String> overrides, RunSurroundings around) {
+    static RawRecipe given(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
         return new RecipeReader(components(), around).given(recipe.name(), recipe.text(), overrides);
     }
 
     /** Resolves a user's recipe without the checks for training. */
-    static Recipe read(RecipeText recipe, List<String> overrides, RunSurroundings around) {
+    static Recipe read(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
         return new RecipeReader(components(), around).read(recipe.name(), recipe.text(), overrides);
     }
 

@@ -71,7 +71,7 @@ final class RewardCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        RewardRecipe recipe = new Spec(spec).read("SPEC", RecipeOptions.parts()::rewards);
+        RewardRecipe recipe = new YamlArgument(spec).read("SPEC", RecipeOptions.parts()::rewards);
         try (LazySpark lazy = spark.lazily("reward")) {
             judge(
                     TableSnapshots.areNeeded(recipe)

@@ -11,10 +11,10 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.run.LazySpark;
-import org.waggle.driver.run.Screen;
-import org.waggle.driver.series.Outcome;
+import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.series.RecipeTexts;
 import org.waggle.driver.series.Series;
+import org.waggle.driver.series.SeriesResult;
 import org.waggle.driver.stage.StopSignal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +68,7 @@ final class ScheduledCommand implements Callable<Integer> {
             names = "--grace",
             paramLabel = "TIME",
             defaultValue = "20s",
-            converter = Grace.class,
+            converter = DurationConverter.class,
             description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
     private Duration grace = Duration.ZERO;
 
@@ -95,15 +95,16 @@ final class ScheduledCommand implements Callable<Integer> {
                     read,
                     new RecipeTexts(
                             file -> recipes.stored(new Storage(context.hadoopConfiguration()), file), recipes::write),
-                    new Screen(System.out, Surface.detected()));
-            Outcome outcome = Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
+                    new RunConsole(System.out, Surface.detected()));
+            SeriesResult outcome =
+                    Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
             notice.finished();
             System.out.println(outcome.text());
             return alwaysZero ? 0 : outcome.verdict().exitCode();
         }
     }
 
-    private static Outcome next(JavaSparkContext context, Series runs, SeriesFolder folder) {
+    private static SeriesResult next(JavaSparkContext context, Series runs, SeriesFolder folder) {
         try (Lease held = TrainCommand.inherited(new Storage(context.hadoopConfiguration()), folder.lease())) {
             return runs.next(Instant.now(), held, TrainCommand::inherited);
         }

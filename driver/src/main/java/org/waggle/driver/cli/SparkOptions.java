@@ -10,7 +10,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.run.LazySpark;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.engine.Libtorch;
@@ -84,15 +84,15 @@ final class SparkOptions {
     }
 
     /** Returns the storage and Spark settings against which a recipe is resolved. */
-    RunSurroundings surroundings() {
-        return new RunSurroundings(storage(), conf());
+    RunResolutionContext surroundings() {
+        return new RunResolutionContext(storage(), conf());
     }
 
     /**
      * As {@link #surroundings()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
      */
-    RunSurroundings surroundings(LazySpark spark) {
-        return new RunSurroundings(storage(), conf(), () -> {
+    RunResolutionContext surroundings(LazySpark spark) {
+        return new RunResolutionContext(storage(), conf(), () -> {
             long bytes = Hardware.ofExecutor(spark.context()).gpu();
             // Otherwise inspecting a table would start its own session, and stop this context with it.
             SparkSession.builder().getOrCreate();

@@ -8,7 +8,7 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
@@ -26,7 +26,8 @@ record TaskFiles(LazySpark spark) {
      * @param model provides the tokenizer for length limits; null disables them
      */
     TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
-        Needs needs = Needs.of(recipe.task(), recipe.rewards()).with(environment);
+        RequiredColumns needs =
+                RequiredColumns.of(recipe.task(), recipe.rewards()).with(environment);
         return recipe.with(read(recipe.task(), model, needs, Optional.empty()));
     }
 
@@ -35,7 +36,7 @@ record TaskFiles(LazySpark spark) {
      *
      * @param snapshot where a run may have stored the task's rows
      */
-    Task read(Task task, @Nullable ModelSpec model, Needs needs, Optional<Path> snapshot) {
+    Task read(Task task, @Nullable ModelSpec model, RequiredColumns needs, Optional<Path> snapshot) {
         if (!(DerivedTask.source(task) instanceof RowTask)) {
             return task;
         }

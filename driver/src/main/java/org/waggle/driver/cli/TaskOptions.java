@@ -16,13 +16,13 @@ import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.evaluation.TaskEvaluation;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.SamplerSpec;
+import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.PassAtK;
-import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.inference.EpisodeRunner;
-import org.waggle.executor.inference.Generator;
+import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.score.SamplerRunner;
@@ -146,7 +146,8 @@ final class TaskOptions {
     }
 
     /** Reads the sampler, if there is one; see {@link SamplerSpec#read}. */
-    Optional<SamplerRunner> sampler(RunSurroundings around, ModelSpec model, SamplingSettings settings, Seed seed) {
+    Optional<SamplerRunner> sampler(
+            RunResolutionContext around, ModelSpec model, SamplingSettings settings, Seed seed) {
         SamplerSpec spec =
                 new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--sampler-reward", samplerReward);
         return hasSampler() ? Optional.of(spec.read(around, model, settings, samples, seed)) : Optional.empty();
@@ -170,20 +171,20 @@ final class TaskOptions {
             throw RunException.input("Missing value: --task");
         }
         RecipeReader reader = RecipeOptions.parts();
-        SortedMap<String, Reward> rewards = new Spec(reward == null ? "exact-match" : reward)
+        SortedMap<String, Reward> rewards = new YamlArgument(reward == null ? "exact-match" : reward)
                 .read("--reward", reader::rewards)
                 .channels();
         if (reward == null && environment.isGiven()) {
             // No default suits both games and tools, and the wrong one would score 0 everywhere.
-            return new Spec(task).read("--task", (source, yaml) -> reader.task(source, yaml, new TreeMap<>()));
+            return new YamlArgument(task).read("--task", (source, yaml) -> reader.task(source, yaml, new TreeMap<>()));
         }
-        return new Spec(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
+        return new YamlArgument(task).read("--task", (source, yaml) -> reader.task(source, yaml, rewards));
     }
 
     /** Parses {@code --reward}, narrowed to {@code --channel} if that is set; empty without {@code --reward}. */
     Optional<RewardRecipe> judge() {
         return Optional.ofNullable(reward)
-                .map(spec -> new Spec(spec).read("--reward", RecipeOptions.parts()::rewards))
+                .map(spec -> new YamlArgument(spec).read("--reward", RecipeOptions.parts()::rewards))
                 .map(read -> channel.isEmpty() ? read : only(read.channels()));
     }
 
@@ -206,7 +207,7 @@ final class TaskOptions {
      *
      * @param seed seed of the problems
      */
-    Together evaluator(TaskRecipe recipe, Generator model, Seed seed) {
+    CombinedEvaluator evaluator(TaskRecipe recipe, InferenceGenerator model, Seed seed) {
         String judge = channel(recipe.channels());
         List<Integer> counts =
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;
@@ -214,7 +215,7 @@ final class TaskOptions {
         int room = model.room(TaskEvaluation.problems(recipe, asked, seed));
         SamplingSettings settings =
                 environment.isGiven() ? sampling.ofEpisodes(model, 1) : sampling.settings(model.generation(), room, 1);
-        return new Together(List.of(
+        return new CombinedEvaluator(List.of(
                 new PassAtK(asked, samples, counts, judge, threshold, settings),
                 new MajorityAtK(asked, samples, counts, judge, threshold, answer, settings)));
     }

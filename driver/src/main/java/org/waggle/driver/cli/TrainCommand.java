@@ -14,7 +14,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.FormerDefaults;
-import org.waggle.common.recipe.GivenRecipe;
+import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.StateReplicas;
@@ -23,8 +23,8 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.LazySpark;
 import org.waggle.driver.run.LengthChange;
-import org.waggle.driver.run.RunSurroundings;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.stage.StopSignal;
 import picocli.CommandLine.Command;
@@ -88,7 +88,7 @@ final class TrainCommand implements Callable<Integer> {
             names = "--grace",
             paramLabel = "TIME",
             defaultValue = "20s",
-            converter = Grace.class,
+            converter = DurationConverter.class,
             description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
     private Duration grace = Duration.ZERO;
 
@@ -110,7 +110,7 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private void begin(@Nullable String file, boolean goesOn) {
-        RunSurroundings around = spark.surroundings();
+        RunResolutionContext around = spark.surroundings();
         Storage storage = around.storage();
         RecipeText text = parts.recipe(file, storage);
         if (text.isJob()) {
@@ -118,14 +118,14 @@ final class TrainCommand implements Callable<Integer> {
             return;
         }
         List<String> overrides = parts.with(recipes.overrides(), storage);
-        GivenRecipe given = RecipeOptions.given(text, overrides, around);
+        RawRecipe given = RecipeOptions.given(text, overrides, around);
         try (LazySpark cluster = spark.lazily(given.name())) {
             begin(cluster, text, overrides, given, goesOn);
         }
     }
 
-    private void begin(LazySpark cluster, RecipeText text, List<String> overrides, GivenRecipe given, boolean goesOn) {
-        RunSurroundings around = spark.surroundings(cluster);
+    private void begin(LazySpark cluster, RecipeText text, List<String> overrides, RawRecipe given, boolean goesOn) {
+        RunResolutionContext around = spark.surroundings(cluster);
         Storage storage = around.storage();
         RunFolder wanted = new RunFolder(storage.qualified(run == null ? "runs/" + given.name() : run));
         if (!goesOn) {
@@ -173,16 +173,16 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     /** A run's own recipe.yaml lacks the keys of later releases, which must not get today's defaults. */
-    private static boolean isStoredRecipe(RunFolder folder, GivenRecipe given, RunSurroundings around) {
+    private static boolean isStoredRecipe(RunFolder folder, RawRecipe given, RunResolutionContext around) {
         if (!around.storage().exists(folder.recipe())) {
             return false;
         }
         String stored = new String(around.storage().read(folder.recipe()), StandardCharsets.UTF_8);
-        GivenRecipe own = RecipeOptions.given(new RecipeText(folder.recipe().toString(), stored), List.of(), around);
+        RawRecipe own = RecipeOptions.given(new RecipeText(folder.recipe().toString(), stored), List.of(), around);
         return StateReplicas.equalOtherwise(own.text(), given.text());
     }
 
-    private RunFolder prepared(JavaSparkContext context, Recipe read, RunFolder folder, GivenRecipe given) {
+    private RunFolder prepared(JavaSparkContext context, Recipe read, RunFolder folder, RawRecipe given) {
         RunFolder made = TrainingRun.prepare(context, read, folder.root(), recipes.write(read));
         new Storage(context.hadoopConfiguration())
                 .replace(made.given(), given.text().getBytes(StandardCharsets.UTF_8));
@@ -260,7 +260,7 @@ final class TrainCommand implements Callable<Integer> {
                         .formatted(read.checkpoints().every().phrase(), again));
                 JavaSparkContext context = cluster.context()) {
             StopSignal stop = StopSignal.of(context);
-            Screen screen = new Screen(System.out, Surface.detected());
+            RunConsole screen = new RunConsole(System.out, Surface.detected());
             String summary = Termination.during(stop, grace, () -> {
                 try (Lease held = lease.take(new Storage(context.hadoopConfiguration()), folder.lease())) {
                     return new TrainingRun(context, read, made.apply(context), screen, stop)

@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 import org.waggle.common.recipe.RecipeSecrets;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.chart.ChartPainter;
+import org.waggle.driver.chart.ChartSeries;
 import org.waggle.driver.chart.Markup;
 import org.waggle.driver.chart.Page;
-import org.waggle.driver.chart.Series;
 
 /** Shows a comparison as a Markdown table, as JSON and as a self-contained HTML page. */
 public final class ComparisonReport {
@@ -68,7 +68,7 @@ public final class ComparisonReport {
     }
 
     private Chart curves() {
-        List<Series> series =
+        List<ChartSeries> series =
                 comparison.arms().stream().map(ComparisonReport::curve).toList();
         return new Chart(
                 comparison.metric(),
@@ -79,11 +79,11 @@ public final class ComparisonReport {
                 Chart.Range.VALUES);
     }
 
-    private static Series curve(ArmSummary arm) {
+    private static ChartSeries curve(ArmSummary arm) {
         List<ArmSummary.CurvePoint> points = arm.curve();
-        return Series.spread(
+        return ChartSeries.spread(
                 arm.arm(),
-                Series.Style.LINE,
+                ChartSeries.Style.LINE,
                 points.stream().mapToDouble(ArmSummary.CurvePoint::samples).toArray(),
                 points.stream().mapToDouble(point -> point.mean().value()).toArray(),
                 points.stream()

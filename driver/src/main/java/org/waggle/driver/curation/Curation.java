@@ -22,10 +22,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.curation.CurationSummary.Count;
-import org.waggle.driver.dataset.source.Origins;
+import org.waggle.driver.dataset.source.DataOrigins;
 import org.waggle.driver.dataset.source.ReadFailure;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.executor.task.RowTask;
 
@@ -90,12 +90,12 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
         SparkSession session = SparkSession.builder().getOrCreate();
         Storage storage = new Storage(spark.hadoopConfiguration());
-        Needs needs = Needs.of(data, rewards.channels());
+        RequiredColumns needs = RequiredColumns.of(data, rewards.channels());
         boolean isTyped = needs.consumers().selection() == Source.Selection.ALL_TYPED;
         Source source = Source.open(
                 session,
                 data,
-                new Origins(session, storage).all(data),
+                new DataOrigins(session, storage).all(data),
                 isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
         PairReader reader = new PairReader(
                 data,

@@ -18,22 +18,23 @@ import org.waggle.driver.dataset.format.NoPreference;
 import org.waggle.driver.dataset.format.RowProblem;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.RowDecoder;
-import org.waggle.driver.dataset.source.RowPlace;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Unfit;
 
 /**
  * Reads and validates preference pairs by the rules of training, into {@link Rows#READ}.
  *
  * @param hasTemplate whether the rewards read conversations
  */
-record PairReader(RowTask settings, RowDecoder decoder, Needs needs, boolean hasTemplate, SerializableStorage hadoop)
+record PairReader(
+        RowTask settings, RowDecoder decoder, RequiredColumns needs, boolean hasTemplate, SerializableStorage hadoop)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        RowPlace place = new RowPlace(hadoop.open());
+        RowLocation place = new RowLocation(hadoop.open());
         Iterable<Row> all = () -> rows;
         return StreamSupport.stream(all.spliterator(), false)
                 .peek(place::next)
@@ -42,14 +43,14 @@ record PairReader(RowTask settings, RowDecoder decoder, Needs needs, boolean has
                 .iterator();
     }
 
-    private Row read(Row row, RowPlace place) {
+    private Row read(Row row, RowLocation place) {
         JsonNode columns = JsonNodeFactory.instance.objectNode();
         try {
             columns = decoder.decode(row);
             problem(columns, decoder.typed(row));
             return RowFactory.create(columns.toString(), decoder.typed(row).toString(), null);
         } catch (BadRow e) {
-            if (settings.invalid() == Unfit.REFUSE && !(e instanceof NoPreference)) {
+            if (settings.invalid() == BadRowAction.REFUSE && !(e instanceof NoPreference)) {
                 throw RunException.input(
                         "Invalid row: %s: %s (fix it, or pass the data as {path: …, invalid: drop})",
                         place.of(row), e.reason());

@@ -24,7 +24,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.curation.Decision.Action;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -114,7 +114,7 @@ record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String 
     /** A row may spell a column in another case. */
     private String name(ObjectNode row, String role) {
         try {
-            return ColumnPath.step(Values.names(row), columns.getOrDefault(role, role))
+            return ColumnPath.step(RowValues.names(row), columns.getOrDefault(role, role))
                     .orElseThrow()
                     .column();
         } catch (BadRow e) {

@@ -13,14 +13,14 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.snapshot.DataCounts;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.driver.dataset.validation.Fate;
-import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.dataset.validation.PreprocessingCheck;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -43,7 +43,7 @@ public final class Datasets {
         if (!(DerivedTask.source(recipe.task()) instanceof RowTask)) {
             return recipe;
         }
-        Recipe opened = recipe.with(opened(spark, recipe.task(), model, Needs.of(recipe), folder, told));
+        Recipe opened = recipe.with(opened(spark, recipe.task(), model, RequiredColumns.of(recipe), folder, told));
         if (!opened.contradictions().isEmpty()) {
             throw new RunException(FailureKind.INPUT, String.join("\n", opened.contradictions()));
         }
@@ -63,13 +63,13 @@ public final class Datasets {
             JavaSparkContext spark,
             Task task,
             @Nullable ModelSpec model,
-            Needs needs,
+            RequiredColumns needs,
             Path folder,
             Consumer<String> told) {
         if (!(DerivedTask.source(task) instanceof RowTask settings)) {
             return task;
         }
-        Needs ofRows = task instanceof DerivedTask derived ? needs.of(derived) : needs;
+        RequiredColumns ofRows = task instanceof DerivedTask derived ? needs.of(derived) : needs;
         if (model != null) {
             new PreprocessingCheck(settings, ofRows, model).require(task);
         }
@@ -134,14 +134,15 @@ public final class Datasets {
      * @return the number of training problems, possibly 0
      * @throws RunException if the data is unusable
      */
-    public static long arrived(JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Arrivals arrivals) {
+    public static long arrived(
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, DataIncrement arrivals) {
         if (!(recipe.task() instanceof RowTask dataset)) {
             throw new IllegalArgumentException("Invalid task: %s (must have rows)".formatted(recipe.task()));
         }
-        return new Snapshot(spark, dataset, model, Needs.of(recipe))
+        return new Snapshot(spark, dataset, model, RequiredColumns.of(recipe))
                 .write(folder, arrivals)
                 .counts()
-                .getOrDefault(Fate.TRAIN, 0L);
+                .getOrDefault(RowStatus.TRAIN, 0L);
     }
 
     /** Returns whether the folder holds a complete snapshot. */

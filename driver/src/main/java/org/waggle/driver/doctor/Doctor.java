@@ -35,9 +35,9 @@ public final class Doctor {
             List<String> places =
                     cluster.executors().stream().map(Answer::place).toList();
             List<Finding> findings = new ArrayList<>();
-            Examination.ALL.forEach(examination -> findings.addAll(examination.findings(cluster)));
-            Optional<RecipeNeeds> needs = recipe.map(given -> new RecipeNeeds(spark, given));
-            needs.map(RecipeNeeds::files).ifPresent(findings::addAll);
+            ClusterCheck.ALL.forEach(examination -> findings.addAll(examination.findings(cluster)));
+            Optional<RecipeRequirements> needs = recipe.map(given -> new RecipeRequirements(spark, given));
+            needs.map(RecipeRequirements::files).ifPresent(findings::addAll);
             if (!spark.isLocal()) {
                 findings.add(FolderProbe.TEMPORARY.run("driver"));
             }
@@ -49,10 +49,10 @@ public final class Doctor {
         }
     }
 
-    private static List<Probe> probes(Optional<RecipeNeeds> needs) {
+    private static List<Probe> probes(Optional<RecipeRequirements> needs) {
         List<Probe> probes = new ArrayList<>(List.of(FolderProbe.values()));
         Stream.of(CoreLibrary.values()).map(LibraryProbe::new).forEach(probes::add);
-        needs.stream().flatMap(RecipeNeeds::probes).forEach(probes::add);
+        needs.stream().flatMap(RecipeRequirements::probes).forEach(probes::add);
         return probes;
     }
 

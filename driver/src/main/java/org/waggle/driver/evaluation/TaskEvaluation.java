@@ -15,8 +15,8 @@ import org.waggle.common.recipe.TaskRecipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.stage.Measurement;
-import org.waggle.executor.evaluator.AskedTask;
-import org.waggle.executor.evaluator.Together;
+import org.waggle.executor.evaluator.CombinedEvaluator;
+import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.policy.ModelSpec;
@@ -42,7 +42,7 @@ import org.waggle.executor.score.SamplerRunner;
  */
 public record TaskEvaluation(
         TaskRecipe recipe,
-        Together evaluator,
+        CombinedEvaluator evaluator,
         Seed seed,
         int judgeSeconds,
         Optional<EpisodeRunner> episodes,
@@ -94,7 +94,7 @@ public record TaskEvaluation(
         GroupSampler sampler = episodes.map(runner -> runner.sampler(model, evaluator.sampling()))
                 .orElse(single.sampler());
         return new RolloutWorker(
-                Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new AskedTask(recipe.task(), evaluator)),
+                Guarded.of(recipe.task(), TIMEOUT_SECONDS).with(new EvaluatorTask(recipe.task(), evaluator)),
                 split(recipe),
                 sampler,
                 seed,

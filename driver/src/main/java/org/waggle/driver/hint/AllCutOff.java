@@ -12,7 +12,7 @@ record AllCutOff() implements Hint {
     }
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         boolean isAllCut = recent.nowIs("completions/clipped_ratio", share -> share >= 1);
         if (isAllCut && recent.nowIs("episodes/turns", turns -> turns > 0)) {
             return Optional.of("every episode is cut off; see end_reason in the view turns, and raise max-tokens,"

@@ -10,7 +10,7 @@ record ConstantTool(String name) implements Hint {
     private static final int MIN_CALLS = 4;
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         String tool = EpisodeMetrics.TOOLS + name;
         long calls = 0;
         long same = 0;

@@ -6,7 +6,7 @@ import org.waggle.common.episode.TrlDifference;
 /** Code that was written for TRL trains on something else here, and a key would give TRL's behavior. */
 record DiffersFromTrl(TrlDifference difference) implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.now(difference.metric()).isPresent() ? Optional.of(difference.hint()) : Optional.empty();
     }
 

@@ -9,7 +9,7 @@ record DroppedMeasurements() implements Hint {
     private static final Pattern NAME = Pattern.compile("eval/(.+)/dropped");
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.now().entrySet().stream()
                 .flatMap(metric -> told(metric.getKey(), metric.getValue()).stream())
                 .findFirst();

@@ -5,7 +5,7 @@ import java.util.Optional;
 /** Warns when training skips completions because a reward failed or none applied. */
 record DroppedSamples() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         double dropped = recent.now("reward/dropped").orElse(0);
         return dropped > 0
                 ? Optional.of(

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 record EntropyCollapse(double floor, double fall, double solved) implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         if (recent.now("reward/mean").isEmpty()
                 || recent.nowIs("reward/mean", reward -> reward >= solved)
                 || recent.newestAccuracy() >= solved) {

@@ -6,7 +6,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 /** Warns when rewards are equal within every group, so that no completion has an advantage. */
 record EqualRewards() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.nowIs("frac_reward_zero_std", share -> share >= 1)
                 ? Optional.of("every group has equal rewards: nothing to learn from; make the task easier or harder,"
                         + " or raise group-size")

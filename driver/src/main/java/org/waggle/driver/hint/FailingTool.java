@@ -21,7 +21,7 @@ record FailingTool(String name) implements Hint {
     static final int ENOUGH_CALLS = 16;
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         double calls = 0;
         double failures = 0;
         for (Map<String, Double> step : recent.newestFirst()) {

@@ -13,7 +13,7 @@ record GradientExplosion(double factor, int least) implements Hint {
     private static final String NAME = "grad_norm";
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         if (recent.nowIs(NAME, norm -> !Double.isFinite(norm))) {
             return Optional.of("the gradient is not finite, which would corrupt the weights; lower the learning rate,"
                     + " and check for NaN or infinite rewards and advantages");

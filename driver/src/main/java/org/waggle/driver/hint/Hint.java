@@ -6,7 +6,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 /** Detects one training failure mode. To add one, write a record and list it in {@link Hints}. */
 interface Hint {
     /** Returns the symptom and its remedy in one line if it is present at the latest step, and otherwise empty. */
-    Optional<String> seenIn(Recent recent);
+    Optional<String> seenIn(RecentMetrics recent);
 
     /** False for a phase in which the symptom is normal. */
     default boolean appliesTo(PhaseRecipe phase) {

@@ -34,7 +34,7 @@ public final class Hints {
             StaysZero.UNLABELLED_PAIRS,
             StaysZero.ORACLE_QUERIES);
 
-    private final Map<String, Recent> recents = new HashMap<>();
+    private final Map<String, RecentMetrics> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
 
     private final Map<String, PhaseRecipe> phases = new HashMap<>();
@@ -53,7 +53,7 @@ public final class Hints {
      * @param line the run's next metrics line, in step order
      */
     public List<String> next(MetricsLine line) {
-        Recent recent = remember(line);
+        RecentMetrics recent = remember(line);
         PhaseRecipe phase = phases.get(line.phase());
         return causes(candidates(recent).filter(hint -> phase == null || hint.appliesTo(phase)), recent)
                 .flatMap(hint -> hint
@@ -66,19 +66,19 @@ public final class Hints {
 
     /** Returns the hints about tools and observations, given the metrics of episodes that were played outside a run. */
     public static List<String> ofEpisodes(Map<String, Double> metrics) {
-        Recent recent = new Recent(new MetricsLine(1, "", "", 0, metrics, List.of()));
+        RecentMetrics recent = new RecentMetrics(new MetricsLine(1, "", "", 0, metrics, List.of()));
         return causes(Stream.concat(ofTools(recent), Stream.of(new TruncatedObservations())), recent)
                 .flatMap(hint -> hint.seenIn(recent).stream())
                 .toList();
     }
 
-    private static Stream<Hint> causes(Stream<Hint> candidates, Recent recent) {
+    private static Stream<Hint> causes(Stream<Hint> candidates, RecentMetrics recent) {
         List<Hint> seen =
                 candidates.filter(hint -> hint.seenIn(recent).isPresent()).toList();
         return seen.stream().filter(hint -> seen.stream().noneMatch(hint::followsFrom));
     }
 
-    private static Stream<Hint> ofTools(Recent recent) {
+    private static Stream<Hint> ofTools(RecentMetrics recent) {
         return recent.now().keySet().stream()
                 .filter(metric -> metric.startsWith(TOOLS)
                         && metric.substring(TOOLS.length()).endsWith(CALLS))
@@ -86,15 +86,15 @@ public final class Hints {
                 .flatMap(name -> Stream.of(new FailingTool(name), new ConstantTool(name)));
     }
 
-    private static Stream<Hint> candidates(Recent recent) {
+    private static Stream<Hint> candidates(RecentMetrics recent) {
         Stream<Hint> differences = Stream.of(TrlDifference.values()).map(DiffersFromTrl::new);
         return Stream.of(ofTools(recent), ALL.stream(), differences).flatMap(hints -> hints);
     }
 
-    private Recent remember(MetricsLine line) {
-        Recent known = recents.get(line.node());
+    private RecentMetrics remember(MetricsLine line) {
+        RecentMetrics known = recents.get(line.node());
         if (known == null || !known.phase().equals(line.phase())) {
-            Recent fresh = new Recent(line);
+            RecentMetrics fresh = new RecentMetrics(line);
             recents.put(line.node(), fresh);
             return fresh;
         }

@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 record LossZero() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         boolean still = recent.nowIs("loss", loss -> loss == 0)
                 && recent.now("grad_norm").orElse(0) == 0;
         return still

@@ -6,7 +6,7 @@ import org.waggle.common.recipe.PhaseRecipe;
 /** The selector rejected every completion of a step, so the step made no update. */
 record NothingSelected() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.nowIs("selected_ratio", share -> share == 0)
                 ? Optional.of(
                         "no sample was selected: the update is skipped; check that the rewards meet the conditions of"

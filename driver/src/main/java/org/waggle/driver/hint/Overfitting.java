@@ -13,13 +13,14 @@ import org.waggle.driver.metrics.NumberText;
  */
 record Overfitting(double rise) implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
-        List<Recent.Validated> all = recent.validations();
+    public Optional<String> seenIn(RecentMetrics recent) {
+        List<RecentMetrics.Validated> all = recent.validations();
         if (all.size() < 3) {
             return Optional.empty();
         }
-        Recent.Validated lowest = Collections.min(all, Comparator.comparingDouble(Recent.Validated::loss));
-        Recent.Validated last = all.get(all.size() - 1);
+        RecentMetrics.Validated lowest =
+                Collections.min(all, Comparator.comparingDouble(RecentMetrics.Validated::loss));
+        RecentMetrics.Validated last = all.get(all.size() - 1);
         boolean hasRisen =
                 Math.min(last.loss(), all.get(all.size() - 2).loss()) - lowest.loss() > rise * Math.abs(lowest.loss());
         if (!hasRisen || last.trainingLoss() >= lowest.trainingLoss()) {

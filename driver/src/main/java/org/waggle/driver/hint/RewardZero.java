@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 record RewardZero(int steps) implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.heldFor(steps, "reward/mean", reward -> reward == 0)
                         && recent.now("reward/std").orElse(0) == 0
                 ? Optional.of(("no completion was rewarded for %d steps: the task is too hard, or the reward cannot"

@@ -5,7 +5,7 @@ import java.util.Optional;
 /** The validation loss leaves out held-out rows that the phase could not train on. */
 record SkippedRows() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.skipped() == 0
                 ? Optional.empty()
                 : Optional.of(

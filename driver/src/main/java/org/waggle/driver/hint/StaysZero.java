@@ -20,7 +20,7 @@ record StaysZero(String metric, int steps, String advice) implements Hint {
             new StaysZero("oracle/queries", 2, "pr-lsvi learns nothing; lower its threshold or ridge");
 
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         return recent.heldFor(steps, metric, count -> count == 0)
                 ? Optional.of(metric + " is 0: " + advice)
                 : Optional.empty();

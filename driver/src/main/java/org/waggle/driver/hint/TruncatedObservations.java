@@ -6,7 +6,7 @@ import org.waggle.common.episode.EpisodeMetrics;
 /** The policy reads only the beginning of some observations. */
 record TruncatedObservations() implements Hint {
     @Override
-    public Optional<String> seenIn(Recent recent) {
+    public Optional<String> seenIn(RecentMetrics recent) {
         double share = recent.now(EpisodeMetrics.TRUNCATED_OBSERVATIONS).orElse(0);
         return share > 0
                 ? Optional.of(("%d%% of the observations are truncated, so the policy and the rewards miss their ends;"

@@ -18,7 +18,7 @@ import org.waggle.driver.stage.ShardUpdate;
 import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCut;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.gradient.GradientWorker;
 import org.waggle.executor.gradient.GradientWorker.Ratios;
@@ -30,7 +30,7 @@ public final class Learner {
     private final RunContext context;
     private final GradientStage gradientStage;
     private final UpdateStage updateStage;
-    private final ShardCut cut;
+    private final ShardLayout cut;
 
     /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {

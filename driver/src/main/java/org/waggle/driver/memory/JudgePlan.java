@@ -7,10 +7,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.EncoderInput;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
-import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
@@ -37,7 +37,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     private static final int VARIABLE_GROUP = 16;
 
     /** Returns the first problem with a model, or with a reward's settings for it. */
-    public Optional<Objection> objection() {
+    public Optional<DeferredRecipeError> objection() {
         for (LoadedModel loaded : models(recipe)) {
             String key = loaded.key() + ".model";
             try {
@@ -47,14 +47,14 @@ public record JudgePlan(Recipe recipe, Storage storage) {
                 key = loaded.key();
                 loaded.reward().validate(spec);
             } catch (RunException e) {
-                return Optional.of(new Objection(key, String.valueOf(e.getMessage())));
+                return Optional.of(new DeferredRecipeError(key, String.valueOf(e.getMessage())));
             }
         }
         for (Declared model : new ComponentModels(recipe).others()) {
             try {
                 ComponentModels.inspect(model, storage);
             } catch (RunException e) {
-                return Optional.of(new Objection(model.key(), String.valueOf(e.getMessage())));
+                return Optional.of(new DeferredRecipeError(model.key(), String.valueOf(e.getMessage())));
             }
         }
         return Optional.empty();

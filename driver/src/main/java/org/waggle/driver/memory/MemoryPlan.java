@@ -8,8 +8,8 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.waggle.common.data.Precision;
 import org.waggle.common.data.Records;
+import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.EngineRecipe;
-import org.waggle.common.recipe.Generation;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -120,7 +120,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     }
 
     private boolean decodes() {
-        return new Generation(recipe).evaluatesOnExecutors()
+        return new AuxiliaryGeneration(recipe).evaluatesOnExecutors()
                 && (!recipe.evaluators().isEmpty()
                         || recipe.phases().stream()
                                 .anyMatch(phase -> phase.sampling().isPresent()));

@@ -2,7 +2,7 @@ package org.waggle.driver.memory;
 
 import java.util.Optional;
 import org.waggle.common.recipe.AdapterRecipe;
-import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
@@ -14,7 +14,7 @@ public final class OffloadSupport {
     private OffloadSupport() {}
 
     /** Returns why a model that the recipe trains cannot be offloaded as it asks. */
-    public static Optional<Objection> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
         Offload offload = recipe.engine().offload();
         return recipe.parts().stream()
                 .filter(any -> offload.movesActivations())
@@ -23,15 +23,15 @@ public final class OffloadSupport {
                 .findFirst();
     }
 
-    static Optional<Objection> objection(Offload offload, ModelSpec model) {
+    static Optional<DeferredRecipeError> objection(Offload offload, ModelSpec model) {
         if (offload.movesActivations() && model.media().isPresent()) {
-            return Optional.of(new Objection(
+            return Optional.of(new DeferredRecipeError(
                     "engine.offload",
                     "%s is a diffusion model, which cannot be offloaded (must be auto or none)"
                             .formatted(model.name())));
         }
         return offload == Offload.BASE && !(model.adapter() instanceof AdapterRecipe.Lora)
-                ? Optional.of(new Objection(
+                ? Optional.of(new DeferredRecipeError(
                         "engine.offload",
                         "base needs a frozen base model, but all weights of %s are trained (train a LoRA adapter, or offload only activations)"
                                 .formatted(model.name())))

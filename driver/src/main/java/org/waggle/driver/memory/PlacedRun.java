@@ -5,12 +5,12 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.driver.spark.ConfiguredCluster;
 import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.GpuSize;
-import org.waggle.driver.spark.PromisedCluster;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.engine.DeviceShard;
 import org.waggle.executor.engine.DeviceValues;
 
@@ -35,7 +35,7 @@ public final class PlacedRun {
 
     /** Places a run by Spark's settings, without executors. The host memory is that of this process. */
     public static PlacedRun promised(RunMemory run, SparkConf conf) {
-        return new PlacedRun(run, conf, PromisedCluster.of(conf).executors(), Hardware.here(GpuSize.promised(conf)));
+        return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.promised(conf)));
     }
 
     /** Places a run on a session's executors, one of which stands for all. */
@@ -43,7 +43,7 @@ public final class PlacedRun {
         SparkConf conf = spark.getConf();
         Hardware hardware = Hardware.ofExecutor(spark);
         int executors = conf.getBoolean("spark.dynamicAllocation.enabled", false)
-                ? PromisedCluster.of(conf).executors()
+                ? ConfiguredCluster.of(conf).executors()
                 : EveryExecutor.places(spark).size();
         return new PlacedRun(run, conf, executors, hardware);
     }
@@ -54,13 +54,13 @@ public final class PlacedRun {
     }
 
     /** Returns how the session that this was placed on holds the training state. */
-    public StateHolding holding(JavaSparkContext spark) {
+    public StateStorage holding(JavaSparkContext spark) {
         return device == Device.GPU_WITH_STATE
-                ? new StateHolding.OnDevice(new DeviceShard.Place(
+                ? new StateStorage.OnDevice(new DeviceShard.Place(
                         DeviceValues.newOwner(),
                         TaskGpus.ofTask().orElseThrow(),
                         given.engine().threadsPerLane()))
-                : StateHolding.inMemory(spark, given.engine().gradientTransport());
+                : StateStorage.inMemory(spark, given.engine().gradientTransport());
     }
 
     private boolean holdsState() {

@@ -12,7 +12,7 @@ import org.apache.spark.api.plugin.SparkPlugin;
 public final class ObservedRun implements SparkPlugin {
     @Override
     public DriverPlugin driverPlugin() {
-        return new NumberGauges();
+        return new MetricGauges();
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
-import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Environment;
@@ -46,14 +46,14 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     }
 
     /** Returns what is wrong with a recipe's episodes, as far as is known without opening one. */
-    public static Optional<Objection> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
         if (!recipe.hasEnvironment()
                 && !Components.find(recipe, EnvironmentReward.class).isEmpty()
                 && recipe.phases().stream().noneMatch(PhaseRecipe::replays)) {
-            return Optional.of(new Objection(
+            return Optional.of(new DeferredRecipeError(
                     "rewards", "Missing value: environment (the reward environment scores its episodes)"));
         }
-        Optional<Objection> unknown = unknownReward(recipe);
+        Optional<DeferredRecipeError> unknown = unknownReward(recipe);
         if (unknown.isPresent()) {
             return unknown;
         }
@@ -65,12 +65,12 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                     .forEach(EpisodeRunner::requireChatTemplate);
             return Optional.empty();
         } catch (RunException e) {
-            return Optional.of(new Objection("environment", String.valueOf(e.getMessage())));
+            return Optional.of(new DeferredRecipeError("environment", String.valueOf(e.getMessage())));
         }
     }
 
     /** A reward that the environment never returns would score every episode 0. */
-    private static Optional<Objection> unknownReward(Recipe recipe) {
+    private static Optional<DeferredRecipeError> unknownReward(Recipe recipe) {
         return recipe.environment()
                 .rewardNames()
                 .flatMap(known -> Components.find(recipe, EnvironmentReward.class).stream()
@@ -82,7 +82,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                                         + " scores the answer)"
                                 : "Invalid name of the reward environment: %s (the environment returns %s)"
                                         .formatted(name, String.join(", ", known)))
-                        .map(message -> new Objection("rewards", message)));
+                        .map(message -> new DeferredRecipeError("rewards", message)));
     }
 
     /**

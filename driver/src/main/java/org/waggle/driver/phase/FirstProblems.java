@@ -10,16 +10,16 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.NodeRecipe;
-import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.rollout.ContextLengthCheck;
 
 /**
  * Validates a recipe's first problems against a node's model before anything is written. A problem that the model
@@ -31,7 +31,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     private static final int MOST = 64;
 
     /** Returns the first error found, if any. */
-    public Optional<Objection> objection() {
+    public Optional<DeferredRecipeError> objection() {
         return uses().stream().map(this::objection).flatMap(Optional::stream).findFirst();
     }
 
@@ -79,12 +79,12 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     }
 
     private Taker prompts(SamplingSettings settings) {
-        PromptRoom room = new PromptRoom(model, settings);
+        ContextLengthCheck room = new ContextLengthCheck(model, settings);
         return (index, problem) -> room.tokens(reader(), problem);
     }
 
     /** Attributes tokenization errors to the model's recipe key, and all others to the phase or evaluator. */
-    private Optional<Objection> objection(Use use) {
+    private Optional<DeferredRecipeError> objection(Use use) {
         List<Problem> problems = problems(use);
         return refused(vocabulary(), problems, place -> reader().tokens(problems.get(place)))
                 .or(() -> refused(use.key(), problems, place -> reader().validate(problems.get(place))))
@@ -99,14 +99,14 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
                         (it, index) -> it.problem(seed(), use.split(), index));
     }
 
-    private static Optional<Objection> refused(String key, List<Problem> problems, Consumer<Integer> given) {
+    private static Optional<DeferredRecipeError> refused(String key, List<Problem> problems, Consumer<Integer> given) {
         try {
             for (int place = 0; place < problems.size(); place++) {
                 given.accept(place);
             }
             return Optional.empty();
         } catch (RunException e) {
-            return Optional.of(new Objection(key, String.valueOf(e.getMessage())));
+            return Optional.of(new DeferredRecipeError(key, String.valueOf(e.getMessage())));
         }
     }
 

@@ -23,7 +23,7 @@ import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
 import org.waggle.executor.gradient.RatingWorker;
-import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.gradient.ReasoningSteps;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -83,7 +83,7 @@ public record Labelled(
     public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
         return isRated()
                 ? new RatingWorker(task, seed, shape.maxPositions(), objective.attributes())
-                : new LabelWorker(task, seed, shape.maxPositions(), new Steps(separator));
+                : new LabelWorker(task, seed, shape.maxPositions(), new ReasoningSteps(separator));
     }
 
     @Override
@@ -127,7 +127,7 @@ public record Labelled(
         }
         LabelledReply reply = rows.labelledReply(problem, new Seed(0));
         int listed = ReservedExtra.json(problem, ReservedExtra.STEPS).size();
-        int count = listed > 0 ? listed : new Steps(separator).count(reply.text());
+        int count = listed > 0 ? listed : new ReasoningSteps(separator).count(reply.text());
         if (reply.labels().length != count && (listed > 0 || reply.labels().length > 1)) {
             throw RunException.input(
                     "Invalid labels: %d for %d steps (must be one for each step)", reply.labels().length, count);

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Attachment;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.ExchangeRecipe;
-import org.waggle.common.recipe.Objection;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RolloutsRecipe;
@@ -25,7 +25,7 @@ import org.waggle.executor.reward.external.PythonFunction;
  */
 public record MediaCheck(Recipe recipe, String mediaType) {
     /** Returns the first thing in a recipe that does not fit its models. */
-    public static Optional<Objection> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
         return recipe.parts().stream()
                 .flatMap(part -> Models.ofNodes(part, storage).stream()
                         .flatMap(model -> new MediaCheck(part, model.spec().mediaType()).objections()))
@@ -43,7 +43,7 @@ public record MediaCheck(Recipe recipe, String mediaType) {
         }
     }
 
-    private Stream<Objection> objections() {
+    private Stream<DeferredRecipeError> objections() {
         Map<String, Boolean> fits = new LinkedHashMap<>();
         recipe.rewards().forEach((name, reward) -> fits.put("rewards." + name, reward.supports(mediaType)));
         recipe.evaluators().forEach((name, evaluator) -> fits.put("evaluators." + name, evaluator.supports(mediaType)));
@@ -55,11 +55,11 @@ public record MediaCheck(Recipe recipe, String mediaType) {
         return Stream.concat(
                 fits.entrySet().stream()
                         .filter(entry -> !entry.getValue())
-                        .map(entry -> new Objection(entry.getKey(), unsupported(entry.getKey(), mediaType))),
+                        .map(entry -> new DeferredRecipeError(entry.getKey(), unsupported(entry.getKey(), mediaType))),
                 samplerObjections());
     }
 
-    private Stream<Objection> samplerObjections() {
+    private Stream<DeferredRecipeError> samplerObjections() {
         Map<String, Object> owners = new LinkedHashMap<>();
         recipe.phases().forEach(phase -> owners.put("phases.%s.sampler".formatted(phase.name()), phase));
         recipe.evaluators()
@@ -68,7 +68,8 @@ public record MediaCheck(Recipe recipe, String mediaType) {
                 .flatMap(owner -> Components.find(owner.getValue(), Sampler.class).stream()
                         .map(sampler -> sampler.objection(mediaType))
                         .filter(text -> !text.isEmpty())
-                        .map(text -> new Objection(owner.getKey(), "Invalid %s: %s".formatted(owner.getKey(), text))));
+                        .map(text -> new DeferredRecipeError(
+                                owner.getKey(), "Invalid %s: %s".formatted(owner.getKey(), text))));
     }
 
     /** Returns the message for a key or an option whose value does not work with a model's outputs. */

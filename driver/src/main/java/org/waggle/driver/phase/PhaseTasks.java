@@ -17,8 +17,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
-import org.waggle.driver.dataset.source.TableLook;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.replay.RecordedSamples;
 import org.waggle.driver.replay.RecordedTask;
@@ -109,7 +109,7 @@ public record PhaseTasks(
     }
 
     private static Dataset<Row> rows(String sql) {
-        return TableLook.rows(SparkSession.builder().getOrCreate(), "of the query", sql);
+        return TableSchemaInference.rows(SparkSession.builder().getOrCreate(), "of the query", sql);
     }
 
     private Task recorded(PhaseRecipe phase, String sql) {
@@ -127,7 +127,7 @@ public record PhaseTasks(
                         context.spark(),
                         task,
                         context.specs().get(0),
-                        Needs.of(context.recipe(), phase),
+                        RequiredColumns.of(context.recipe(), phase),
                         folder.dataOfPhase(phase.name()),
                         told));
     }

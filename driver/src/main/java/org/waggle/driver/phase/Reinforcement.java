@@ -44,7 +44,7 @@ import org.waggle.driver.stage.SampleStore;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.selector.None;
 import org.waggle.executor.task.Query;
 
@@ -195,7 +195,7 @@ public record Reinforcement(
             return new RecordedRollouts(new RecordedStage(context, recorded.samples()));
         }
         if (completions == Completions.GIVEN) {
-            return new GivenRollouts(this, context);
+            return new DatasetRollouts(this, context);
         }
         return context.servers()
                 .<Rollouts>map(fleet -> new ServedRollouts(this, context, fleet))
@@ -205,7 +205,7 @@ public record Reinforcement(
     @Override
     public void requireFits(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
         if (sampling().isPresent()) {
-            new PromptRoom(model, sampler.settings()).tokens(TokenizerCache.prompts(model), problem);
+            new ContextLengthCheck(model, sampler.settings()).tokens(TokenizerCache.prompts(model), problem);
         }
     }
 

@@ -16,7 +16,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ValidationStage;
@@ -48,7 +48,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                         context.spark(),
                         phase.task(),
                         context.specs().get(0),
-                        Needs.of(recipe, phase),
+                        RequiredColumns.of(recipe, phase),
                         ownData.get(),
                         told -> {})
                 : recipe.task();

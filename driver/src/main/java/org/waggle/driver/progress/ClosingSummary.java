@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
-import org.waggle.driver.metrics.Outcome;
+import org.waggle.driver.metrics.ScoreChange;
 import org.waggle.executor.evaluator.Drift;
 
 /**
@@ -90,7 +90,7 @@ public record ClosingSummary(
     }
 
     private String scores() {
-        Optional<Outcome> outcome = Outcome.of(lines);
+        Optional<ScoreChange> outcome = ScoreChange.of(lines);
         return outcome.map(found -> """
                   from        %s
                   to          %s
@@ -98,12 +98,12 @@ public record ClosingSummary(
                 .orElse("");
     }
 
-    private String score(Outcome.Point point) {
+    private String score(ScoreChange.Point point) {
         return point.text() + metric(point, Drift.PERPLEXITY) + metric(point, Drift.KL);
     }
 
     /** Returns another metric of the same evaluation, such as {@code , perplexity 56.1}; empty if it has none. */
-    private String metric(Outcome.Point point, String metric) {
+    private String metric(ScoreChange.Point point, String metric) {
         String name = "eval/%s/%s".formatted(point.accuracy().evaluator(), metric);
         return lines.stream()
                 .filter(line -> line.step() == point.step())

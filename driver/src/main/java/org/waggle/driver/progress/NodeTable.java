@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
-import org.waggle.driver.metrics.Outcome;
+import org.waggle.driver.metrics.ScoreChange;
 
 /**
  * A table of a swarm's nodes and their mean. It shows the held-out score before and after training, and the recent mean
@@ -36,7 +36,7 @@ record NodeTable(List<MetricsLine> lines) {
     }
 
     private static String row(String node, List<MetricsLine> own) {
-        var outcome = Outcome.of(own);
+        var outcome = ScoreChange.of(own);
         return row(
                 node,
                 outcome.map(found -> found.before().accuracy().text()).orElse("–"),

@@ -33,7 +33,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
 
     private final int totalSteps;
     private final InstantSource clock;
-    private final Pace pace;
+    private final EtaEstimator pace;
     private @Nullable Accuracy accuracy;
     private Optional<MetricsLine> validated = Optional.empty();
     private boolean isLongTold;
@@ -41,7 +41,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     ProgressDisplay(Progress progress, InstantSource clock) {
         this.totalSteps = progress.totalSteps();
         this.clock = clock;
-        this.pace = new Pace(progress.doneSteps(), clock.instant());
+        this.pace = new EtaEstimator(progress.doneSteps(), clock.instant());
     }
 
     /**

@@ -9,16 +9,16 @@ import org.waggle.driver.metrics.MetricsLine;
  *
  * @param run with a line for each node
  */
-record ChartSections(Run run) {
+record ChartSections(RunMetrics run) {
     /** Returns the main charts of the last phase. */
     String overview() {
-        List<Run> phases = run.byPhase();
+        List<RunMetrics> phases = run.byPhase();
         return grid(new Plots(phases.get(phases.size() - 1)).main(run));
     }
 
     /** Returns a section for each phase, latest first, and one for the whole run. */
     String details() {
-        List<Run> phases = run.byPhase();
+        List<RunMetrics> phases = run.byPhase();
         StringBuilder html = new StringBuilder();
         for (int index = phases.size() - 1; index >= 0; index--) {
             List<MetricsLine> lines = phases.get(index).lines();

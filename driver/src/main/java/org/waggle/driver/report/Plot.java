@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.driver.chart.Chart;
-import org.waggle.driver.chart.Series;
+import org.waggle.driver.chart.ChartSeries;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
@@ -18,8 +18,8 @@ import org.waggle.driver.metrics.MetricsLine;
  */
 record Plot(String title, String unit, Chart.Range range, double scale, Map<String, String> labels) {
     /** The chart, with one line for each metric and node; empty if the run has none of the metrics. */
-    Optional<Chart> chart(Run run) {
-        List<Series> series = new ArrayList<>();
+    Optional<Chart> chart(RunMetrics run) {
+        List<ChartSeries> series = new ArrayList<>();
         labels.forEach((metric, label) -> {
             List<String> nodes = run.nodes().stream()
                     .filter(node -> !run.with(node, metric).isEmpty())
@@ -32,14 +32,16 @@ record Plot(String title, String unit, Chart.Range range, double scale, Map<Stri
                 : Optional.of(new Chart(title, "step", unit, series, run.phases(), range));
     }
 
-    private Series series(String label, String metric, List<MetricsLine> lines) {
+    private ChartSeries series(String label, String metric, List<MetricsLine> lines) {
         double[] steps = lines.stream().mapToDouble(MetricsLine::step).toArray();
-        double[] values = Run.values(lines, metric, scale);
+        double[] values = RunMetrics.values(lines, metric, scale);
         if (metric.startsWith("eval/")) {
-            return Series.spread(label, Series.Style.MARKED, steps, values, Run.values(lines, metric + "_se", scale));
+            return ChartSeries.spread(
+                    label, ChartSeries.Style.MARKED, steps, values, RunMetrics.values(lines, metric + "_se", scale));
         }
         return metric.equals("reward/mean") && lines.get(0).number("reward/std").isPresent()
-                ? Series.spread(label, Series.Style.LINE, steps, values, Run.values(lines, "reward/std", scale))
-                : Series.line(label, steps, values);
+                ? ChartSeries.spread(
+                        label, ChartSeries.Style.LINE, steps, values, RunMetrics.values(lines, "reward/std", scale))
+                : ChartSeries.line(label, steps, values);
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.chart.Chart.Range;
 import org.waggle.driver.chart.ChartPainter;
-import org.waggle.driver.chart.Series;
+import org.waggle.driver.chart.ChartSeries;
 import org.waggle.driver.metrics.Accuracy;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.executor.evaluator.Drift;
@@ -35,9 +35,9 @@ final class Plots {
     /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */
     private static final List<String> BESIDE = List.of("evaluate", "checkpoint");
 
-    private final Run run;
+    private final RunMetrics run;
 
-    Plots(Run run) {
+    Plots(RunMetrics run) {
         this.run = run;
     }
 
@@ -46,10 +46,10 @@ final class Plots {
      *
      * @param whole the run that it belongs to, whose evaluation just before the phase is the baseline
      */
-    String main(Run whole) {
+    String main(RunMetrics whole) {
         Plot first = hasRewards() ? new Plot("Reward", "reward (band: ± 1 std)", Range.VALUES, 1, rewards()) : LOSS;
         int before = run.lines().get(0).step() - 1;
-        Run evaluated = new Run(Stream.concat(
+        RunMetrics evaluated = new RunMetrics(Stream.concat(
                         whole.lines().stream().filter(line -> line.step() == before), run.lines().stream())
                 .toList());
         return figures(Stream.of(first))
@@ -195,9 +195,10 @@ final class Plots {
             return Optional.empty();
         }
         double[] steps = lines.stream().mapToDouble(MetricsLine::step).toArray();
-        List<Series> series = new ArrayList<>();
-        STAGES.forEach(stage -> series.add(Series.line(stage, steps, Run.values(lines, "time/" + stage, 1))));
-        series.add(Series.line(
+        List<ChartSeries> series = new ArrayList<>();
+        STAGES.forEach(
+                stage -> series.add(ChartSeries.line(stage, steps, RunMetrics.values(lines, "time/" + stage, 1))));
+        series.add(ChartSeries.line(
                 "other", steps, lines.stream().mapToDouble(Plots::other).toArray()));
         return Optional.of(new Chart("Time by stage", "step", "seconds per step", series, run.phases(), Range.VALUES));
     }

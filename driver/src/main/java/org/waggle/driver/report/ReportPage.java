@@ -8,7 +8,7 @@ import org.waggle.driver.chart.Markup;
 import org.waggle.driver.chart.Page;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
-import org.waggle.driver.metrics.Outcome;
+import org.waggle.driver.metrics.ScoreChange;
 
 /** Writes {@code report.html}: one file that opens without a network. The output is deterministic. */
 public final class ReportPage {
@@ -16,7 +16,7 @@ public final class ReportPage {
 
     /** Returns the whole page, with all text from the run escaped. */
     public static String html(ReportData data) {
-        Run run = new Run(data.lines());
+        RunMetrics run = new RunMetrics(data.lines());
         ChartSections charts = new ChartSections(run.byNode());
         SetupSection setup = new SetupSection(RecipeKeys.of("recipe.yaml", data.recipe()));
         String body = "<h1>" + Markup.escape(data.name()) + "</h1>\n"
@@ -32,7 +32,7 @@ public final class ReportPage {
         return Page.of(data.name() + " · Waggle", body);
     }
 
-    private static String facts(Run run) {
+    private static String facts(RunMetrics run) {
         List<MetricsLine> lines = run.lines();
 
         MetricsLine last = lines.get(lines.size() - 1);
@@ -45,19 +45,19 @@ public final class ReportPage {
                 + "</dl>\n";
     }
 
-    private static String scores(Run run) {
-        return Outcome.of(run.lines())
+    private static String scores(RunMetrics run) {
+        return ScoreChange.of(run.lines())
                 .map(found -> score(run, " before", found.before()) + score(run, " after", found.after()))
                 .or(() -> run.lines().stream()
                         .flatMap(line -> line
                                 .heldOutScore()
-                                .map(only -> score(run, "", new Outcome.Point(line.step(), line.phase(), only)))
+                                .map(only -> score(run, "", new ScoreChange.Point(line.step(), line.phase(), only)))
                                 .stream())
                         .findFirst())
                 .orElse("");
     }
 
-    private static String score(Run run, String when, Outcome.Point point) {
+    private static String score(RunMetrics run, String when, ScoreChange.Point point) {
         String evaluator = point.accuracy().evaluator();
         boolean isGraded = run.isGraded(evaluator);
         return Page.fact(

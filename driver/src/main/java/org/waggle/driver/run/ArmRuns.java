@@ -44,7 +44,7 @@ public final class ArmRuns implements ArmRunner {
     private final Path root;
     private final Arms arms;
     private final RecipeWriter writer;
-    private final Screen screen;
+    private final RunConsole screen;
     private final Storage storage;
     private boolean arePrepared;
 
@@ -77,7 +77,7 @@ public final class ArmRuns implements ArmRunner {
     private final List<String> columns;
 
     /** Creates a runner that stores its runs under the target's root. */
-    public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, Screen screen) {
+    public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, RunConsole screen) {
         this.spark = spark;
         this.root = target.root();
         this.metric = target.metric();
@@ -184,7 +184,7 @@ public final class ArmRuns implements ArmRunner {
                 .forEach(status -> copy(status.getPath(), to.root()));
         CheckpointStore store = new CheckpointStore(storage, from.checkpoints());
         Set<Integer> steps = new TreeSet<>();
-        Part.of(Lengths.of(store).resolve(recipe), store::folder).forEach(part -> steps.add(part.to()));
+        RunPart.of(Lengths.of(store).resolve(recipe), store::folder).forEach(part -> steps.add(part.to()));
         store.latest().map(Manifest::resultStep).ifPresent(steps::add);
         steps.forEach(step -> copy(store.folder(step), to.checkpoints()));
     }

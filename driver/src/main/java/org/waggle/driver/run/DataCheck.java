@@ -17,7 +17,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.GuidedTraining;
 import org.waggle.driver.phase.MediaCheck;
@@ -89,7 +89,7 @@ public final class DataCheck implements AutoCloseable {
             }
         }
         Stream.of(
-                        PromptDay.told(opened, models),
+                        TemplateDateHint.told(opened, models),
                         EvaluationStage.fewer(opened),
                         RewardHacking.hint(opened),
                         GuidedTraining.hint(opened))
@@ -103,7 +103,7 @@ public final class DataCheck implements AutoCloseable {
         TableSnapshots tables = spark.tables(Optional.empty());
         Recipe bound = tables.bind(recipe);
         Task unvalidated = Datasets.opened(
-                spark.context(), recipe.task(), null, Needs.NONE, spark.folder("references"), line -> {});
+                spark.context(), recipe.task(), null, RequiredColumns.NONE, spark.folder("references"), line -> {});
         new ReferenceCheck(tables).lines(bound.with(unvalidated)).forEach(log);
         return bound;
     }
@@ -117,7 +117,7 @@ public final class DataCheck implements AutoCloseable {
         return PhaseTasks.validated(
                 recipe,
                 phase,
-                Datasets.opened(spark.context(), phase.task(), model, Needs.of(recipe, phase), folder, log));
+                Datasets.opened(spark.context(), phase.task(), model, RequiredColumns.of(recipe, phase), folder, log));
     }
 
     @Override

@@ -37,7 +37,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
      * @param spec a run folder, a YAML file or inline YAML: one environment, or a recipe's keys
      * @throws RunException if it is invalid, or has no environment
      */
-    public static EnvironmentSpec read(RunSurroundings around, String name, String spec, List<String> overrides) {
+    public static EnvironmentSpec read(RunResolutionContext around, String name, String spec, List<String> overrides) {
         ComponentRegistry components = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
         RunFolders runs = new RunFolders(around.storage());
         if (isPath(spec) && runs.isRun(spec)) {

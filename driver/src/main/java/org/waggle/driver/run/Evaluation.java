@@ -27,7 +27,7 @@ import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.reward.external.PythonCode;
@@ -44,7 +44,7 @@ public final class Evaluation {
      */
     public static Recipe ofRun(Recipe recipe, CheckpointStore store) {
         Recipe resolved = Lengths.of(store).resolve(recipe);
-        List<Part> parts = Part.of(resolved, store::folder);
+        List<RunPart> parts = RunPart.of(resolved, store::folder);
         return parts.get(parts.size() - 1).measured(resolved);
     }
 
@@ -115,7 +115,7 @@ public final class Evaluation {
                                         told -> {}),
                                 List.of(model.named("policy")),
                                 stop,
-                                StateHolding.inMemory(spark, recipe.engine().gradientTransport()),
+                                StateStorage.inMemory(spark, recipe.engine().gradientTransport()),
                                 new RunCode(spark, recipe, code))
                         .forEvaluation(run.orElseGet(() -> new RunFolder(temporary.folder())))) {
             return measure(session, subject, new Path(temporary.folder(), "phase"));

@@ -40,7 +40,7 @@ public final class JobRun {
     private final JobRecipe recipe;
     private final RunFolder folder;
     private final Storage storage;
-    private final Screen screen;
+    private final RunConsole screen;
     private final StopSignal stop;
 
     /**
@@ -48,7 +48,7 @@ public final class JobRun {
      *
      * @param stop the run finishes its step and saves a checkpoint before it stops
      */
-    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, Screen screen, StopSignal stop) {
+    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, RunConsole screen, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
         this.folder = folder;

@@ -23,7 +23,7 @@ final class Recovery {
     private static final int PATIENCE_SECONDS = 60;
 
     private final JavaSparkContext spark;
-    private final Screen screen;
+    private final RunConsole screen;
     private final String run;
     private final IntSupplier checkpoint;
     private final IntSupplier lastStep;
@@ -44,7 +44,7 @@ final class Recovery {
      */
     Recovery(
             JavaSparkContext spark,
-            Screen screen,
+            RunConsole screen,
             String run,
             IntSupplier checkpoint,
             IntSupplier lastStep,

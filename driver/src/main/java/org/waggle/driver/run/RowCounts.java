@@ -16,7 +16,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.executor.model.Models;
@@ -84,7 +84,12 @@ final class RowCounts {
                 .spec();
         Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told -> {}).bind(part);
         return List.of(Datasets.opened(
-                spark, phase.task(), model, Needs.of(bound, phase), folder.dataOfPhase(phase.name()), told -> {}));
+                spark,
+                phase.task(),
+                model,
+                RequiredColumns.of(bound, phase),
+                folder.dataOfPhase(phase.name()),
+                told -> {}));
     }
 
     private static boolean isQuery(PhaseRecipe phase) {

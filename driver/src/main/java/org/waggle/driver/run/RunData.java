@@ -10,7 +10,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.dataset.tables.TableSnapshots;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.policy.ModelSpec;
@@ -33,7 +33,7 @@ final class RunData {
             if (DerivedTask.source(own) instanceof RowTask) {
                 opened = opened.with(
                         node.name(),
-                        Datasets.opened(spark, own, node, Needs.of(recipe), folder.data(node.name()), told));
+                        Datasets.opened(spark, own, node, RequiredColumns.of(recipe), folder.data(node.name()), told));
             }
         }
         return opened;

@@ -21,7 +21,7 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
     private static final String NODE = "node/";
     private static final double NANOS = 1e9;
 
-    static RunEvaluation of(Recipe run, Part part, Session session, RunFolder folder) {
+    static RunEvaluation of(Recipe run, RunPart part, Session session, RunFolder folder) {
         return new RunEvaluation(
                 session.context(),
                 folder,

@@ -16,7 +16,7 @@ import org.waggle.common.checkpoint.LedgerEntry;
 import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.WeightedSums;
-import org.waggle.common.recipe.Generation;
+import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.JsonLinesLog;
@@ -25,7 +25,7 @@ import org.waggle.driver.loop.Journal;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
-import org.waggle.driver.observe.RunNumbers;
+import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.plan.ComponentStates;
 import org.waggle.driver.plan.Experience;
@@ -140,7 +140,7 @@ final class RunJournal implements Journal {
 
     @Override
     public void begin(Step step) {
-        if (step.isEvaluated() && new Generation(recipe).evaluatesOnServers()) {
+        if (step.isEvaluated() && new AuxiliaryGeneration(recipe).evaluatesOnServers()) {
             // If the servers fail during the evaluation, this step is unfinished and its update has replaced the last
             // state.
             save(Manifest::forRecovery);
@@ -233,7 +233,7 @@ final class RunJournal implements Journal {
                 evaluate();
             }
             protection.endStep(secondsSince(begun), versions.size());
-            Selection selection = new Selection(
+            BestStepSelection selection = new BestStepSelection(
                     run, Stream.concat(lines.stream(), Stream.of(line())).toList());
             selection.requireMetrics();
             Optional<String> earlyStop = step.isLastOfPhase() ? Optional.empty() : selection.earlyStop();
@@ -357,7 +357,7 @@ final class RunJournal implements Journal {
         lines.add(complete);
         log.append(complete.toJson());
         trackers.show(complete);
-        RunNumbers.ofThisProcess().show(complete);
+        LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);
         begun.forEach(hint -> display.say("hint: " + hint));
     }

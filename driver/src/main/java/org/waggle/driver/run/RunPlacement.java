@@ -10,7 +10,7 @@ import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 
 /**
  * Where a run keeps what, as decided each time that it starts or resumes.
@@ -24,7 +24,7 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
      *
      * @throws RunException if the weights do not fit the GPU
      */
-    static RunPlacement of(JavaSparkContext spark, Recipe recipe, Screen screen) {
+    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole screen) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         RunMemory memory;
         try {
@@ -41,8 +41,8 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
     }
 
     /** Returns the holder of one session's training state. */
-    StateHolding holding(JavaSparkContext spark) {
+    StateStorage holding(JavaSparkContext spark) {
         return placed.map(run -> run.holding(spark))
-                .orElseGet(() -> StateHolding.inMemory(spark, recipe.engine().gradientTransport()));
+                .orElseGet(() -> StateStorage.inMemory(spark, recipe.engine().gradientTransport()));
     }
 }

@@ -41,7 +41,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
      * @throws RunException if one is invalid, or does not fit the other or the model
      */
     public SamplerRunner read(
-            RunSurroundings around, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
+            RunResolutionContext around, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
         RecipeReader reader = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()), around);
         Sampler read =
                 yaml(around.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));

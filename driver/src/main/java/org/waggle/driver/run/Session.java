@@ -26,7 +26,7 @@ import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.engine.GradientMemory;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
@@ -65,7 +65,7 @@ record Session(
             Recipe recipe,
             List<Model> models,
             StopSignal stop,
-            StateHolding holding,
+            StateStorage holding,
             RunCode code) {
         models.forEach(model -> HubShipping.ship(spark, model));
         NodeModels specs = new NodeModels(

@@ -3,10 +3,10 @@ package org.waggle.driver.run;
 import java.util.List;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.executor.score.WhereAnswered;
+import org.waggle.executor.score.GroundTruthOnly;
 import org.waggle.executor.task.RowTask;
 
-/** Warns of rewards that {@link WhereAnswered} skips, so that a misnamed answer column does not go unnoticed. */
+/** Warns of rewards that {@link GroundTruthOnly} skips, so that a misnamed answer column does not go unnoticed. */
 final class SkippedRewards {
     private SkippedRewards() {}
 
@@ -24,8 +24,8 @@ final class SkippedRewards {
                 : "on all rows: the data have no ground truth (add a column answer or solution, or set task.columns.answer)";
         return recipe.phases().stream()
                 .filter(phase -> !phase.hasOwnTask())
-                .flatMap(phase -> WhereAnswered.wrap(recipe.of(phase).rewards()).entrySet().stream())
-                .filter(reward -> reward.getValue() instanceof WhereAnswered)
+                .flatMap(phase -> GroundTruthOnly.wrap(recipe.of(phase).rewards()).entrySet().stream())
+                .filter(reward -> reward.getValue() instanceof GroundTruthOnly)
                 .map(reward -> "the reward %s is skipped %s".formatted(reward.getKey(), where))
                 .distinct()
                 .toList();

@@ -16,12 +16,12 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.tables.ReferenceCheck;
 import org.waggle.driver.loop.Learner;
 import org.waggle.driver.loop.Phases;
@@ -45,7 +45,7 @@ import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.SampleStore;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.track.Trackers;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
@@ -58,7 +58,7 @@ public final class TrainingRun {
     private final JavaSparkContext spark;
     private final RunFolder folder;
     private final Storage storage;
-    private final Screen screen;
+    private final RunConsole screen;
     private final StopSignal stop;
     private final ExecutorLosses losses;
     private StepListener listener = StepListener.NONE;
@@ -74,7 +74,7 @@ public final class TrainingRun {
      * @param folder the run's folder, which already holds the recipe
      * @param stop can stop the run early
      */
-    public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, Screen screen, StopSignal stop) {
+    public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole screen, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe, Optional.empty());
@@ -98,11 +98,11 @@ public final class TrainingRun {
      * @return the first incompatibility found, if any
      * @throws RunException if a model can't be opened
      */
-    public static Optional<Objection> tried(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> tried(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<Objection> early = MediaCheck.objection(recipe, storage)
-                .or(() -> Part.objection(recipe, storage))
+        Optional<DeferredRecipeError> early = MediaCheck.objection(recipe, storage)
+                .or(() -> RunPart.objection(recipe, storage))
                 .or(() -> EnvironmentCheck.objection(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);
         if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
@@ -120,19 +120,19 @@ public final class TrainingRun {
      * recipe makes the folder a run, so a failed start leaves no run behind.
      */
     public static RunFolder prepare(JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml) {
-        return new Preparation(spark, recipe, recipeYaml).of(root);
+        return new RunSetup(spark, recipe, recipeYaml).of(root);
     }
 
     /**
      * As {@link #prepare(JavaSparkContext, Recipe, Path, String)}, for a run of a series.
      *
-     * @param arrivals the newly arrived data
+     * @param data the newly arrived data
      * @param minProblems minimum number of training problems
      * @return empty if there are too few problems, in which case no run is created
      */
     public static Optional<RunFolder> prepare(
-            JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml, Arrivals arrivals, int minProblems) {
-        return new Preparation(spark, recipe, recipeYaml).of(root, arrivals, minProblems);
+            JavaSparkContext spark, Recipe recipe, Path root, String recipeYaml, DataIncrement data, int minProblems) {
+        return new RunSetup(spark, recipe, recipeYaml).of(root, data, minProblems);
     }
 
     /**
@@ -240,10 +240,10 @@ public final class TrainingRun {
 
     private Finished attemptParts(Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         // Earlier releases split runs into fewer parts, so some part boundaries lack a checkpoint.
-        List<Part> parts =
-                Part.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
-        Set<Integer> lasting = parts.stream().map(Part::to).collect(Collectors.toSet());
-        for (Part part : parts.subList(0, parts.size() - 1)) {
+        List<RunPart> parts =
+                RunPart.of(recipe, store::folder, step -> step >= newest(store) || storage.exists(store.folder(step)));
+        Set<Integer> lasting = parts.stream().map(RunPart::to).collect(Collectors.toSet());
+        for (RunPart part : parts.subList(0, parts.size() - 1)) {
             if (newest(store) < part.to()) {
                 Finished finished = attempt(part, lasting, lease, store, start, trackers);
                 if (finishedEarly) {
@@ -255,7 +255,7 @@ public final class TrainingRun {
     }
 
     private Finished attempt(
-            Part part, Set<Integer> lasting, Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
+            RunPart part, Set<Integer> lasting, Lease lease, CheckpointStore store, Instant start, Trackers trackers) {
         // A failed attempt may have left the stop signal deferred for work that is now abandoned.
         stop.release();
         try (Session session = session(part.recipe())) {
@@ -275,14 +275,15 @@ public final class TrainingRun {
             int result = store.at(last).resultStep();
             trackers.model(result, checkpoints.models(result));
             Path model = checkpoints.models(result).get(0);
-            return new Finished(new Closing(recipe, folder).summary(session, model, lines, effort), lines);
+            return new Finished(new FinalReport(recipe, folder).summary(session, model, lines, effort), lines);
         }
     }
 
     /**
      * Restores a checkpoint taken within the part, or else starts from the recipe's model or an earlier part's result.
      */
-    private Beginning beginning(Part part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
+    private Beginning beginning(
+            RunPart part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
             return new Beginning(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
         }
@@ -296,7 +297,7 @@ public final class TrainingRun {
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
-        StateHolding holding = placement.holding(spark);
+        StateStorage holding = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
         Recipe opened = RunData.opened(spark, own, folder, screen::say);
@@ -305,8 +306,8 @@ public final class TrainingRun {
                 .withServers(folder);
     }
 
-    private Opening opening() {
-        return new Opening(spark, recipe, folder, storage, screen);
+    private StartupSummary opening() {
+        return new StartupSummary(spark, recipe, folder, storage, screen);
     }
 
     private void requireSteps(int finished) {
@@ -319,7 +320,7 @@ public final class TrainingRun {
     }
 
     /** The loop's initial state, after {@code finished} steps. */
-    private record Beginning(Part part, Policies policies, ComponentStates states, int finished) {}
+    private record Beginning(RunPart part, Policies policies, ComponentStates states, int finished) {}
 
     private List<MetricsLine> train(
             Session session,

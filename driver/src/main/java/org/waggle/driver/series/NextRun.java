@@ -9,7 +9,7 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ScheduledRecipe;
 import org.waggle.common.recipe.StartRecipe;
-import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.incremental.Watermark;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.executor.task.Table;
@@ -21,18 +21,18 @@ import org.waggle.executor.task.Table;
  * @param texts serializes recipes
  * @param history the earlier runs
  */
-record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, History history) {
+record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesHistory history) {
     /**
      * Creates the run's folder if there is enough new data.
      *
      * @return a "nothing to do" outcome, or empty if the folder was created
      */
-    Optional<Outcome> begin(Instant now) {
+    Optional<SeriesResult> begin(Instant now) {
         if (arrivals(history.last(), now).isEmpty()) {
             return Optional.of(nothing(
                     "no %s was added since %s".formatted(recipe.task() instanceof Table ? "row" : "file", since())));
         }
-        Optional<Outcome> start = start();
+        Optional<SeriesResult> start = start();
         boolean isBegun = TrainingRun.prepare(
                         spark,
                         recipe(start),
@@ -55,25 +55,25 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, History
         return history.last().map(last -> SeriesFolder.name(last.run())).orElse("the beginning");
     }
 
-    private Outcome nothing(String why) {
-        return Outcome.nothing(
-                history.last().map(Outcome::run).orElse(0), settings().metric(), why);
+    private SeriesResult nothing(String why) {
+        return SeriesResult.nothing(
+                history.last().map(SeriesResult::run).orElse(0), settings().metric(), why);
     }
 
     /** Returns the run whose model the next run starts from. */
-    private Optional<Outcome> start() {
+    private Optional<SeriesResult> start() {
         return settings().start() == StartRecipe.NEWEST ? history.last() : history.promoted();
     }
 
-    private Arrivals arrivals(Optional<Outcome> since, Instant now) {
+    private DataIncrement arrivals(Optional<SeriesResult> since, Instant now) {
         Optional<Watermark> watermark = since.map(history::watermark);
         Optional<Path> heldOut =
                 since.map(outcome -> history.folder().run(outcome.run()).data());
-        return Arrivals.since(history.storage(), recipe, settings().newData(), watermark, heldOut, now);
+        return DataIncrement.since(history.storage(), recipe, settings().newData(), watermark, heldOut, now);
     }
 
     /** Returns the next run's recipe, with its own seed. Any adapter is stored in the starting model's folder. */
-    private Recipe recipe(Optional<Outcome> start) {
+    private Recipe recipe(Optional<SeriesResult> start) {
         String name = recipe.phases().get(0).model();
         ModelRecipe model = start.<ModelRecipe>map(outcome -> recipe.trained()
                         .asTrained(new Path(

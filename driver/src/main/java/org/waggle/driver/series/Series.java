@@ -19,7 +19,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.run.Reports;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.stage.StopSignal;
 
@@ -32,7 +32,7 @@ public final class Series {
     private final SeriesFolder folder;
     private final Recipe recipe;
     private final RecipeTexts texts;
-    private final Screen screen;
+    private final RunConsole screen;
     private final Storage storage;
     private final StopSignal training;
     private volatile boolean stopped;
@@ -42,7 +42,7 @@ public final class Series {
      *
      * @param recipe the recipe for its next run
      */
-    public Series(JavaSparkContext spark, SeriesFolder folder, Recipe recipe, RecipeTexts texts, Screen screen) {
+    public Series(JavaSparkContext spark, SeriesFolder folder, Recipe recipe, RecipeTexts texts, RunConsole screen) {
         this.spark = spark;
         this.folder = folder;
         this.recipe = recipe;
@@ -66,20 +66,20 @@ public final class Series {
      * @param leases acquires the lease on a run's folder
      * @throws RunException of kind {@link FailureKind#STOPPED} after {@link #stop}
      */
-    public Outcome next(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
+    public SeriesResult next(Instant now, Lease right, BiFunction<Storage, Path, Lease> leases) {
         RecipeTexts.settings(recipe);
         try {
             right.check();
-            History history = History.of(storage, folder);
+            SeriesHistory history = SeriesHistory.of(storage, folder);
             history.promoted().ifPresent(this::point);
-            Optional<Outcome> nothing = history.open().isPresent()
+            Optional<SeriesResult> nothing = history.open().isPresent()
                     ? Optional.empty()
                     : new NextRun(spark, recipe, texts, history).begin(now);
             if (nothing.isEmpty()) {
                 finish(history, history.open().orElse(history.next()), leases);
             }
             right.check();
-            Outcome outcome = nothing.orElseGet(this::settled);
+            SeriesResult outcome = nothing.orElseGet(this::settled);
             outcome.write(storage, folder.outcome());
             return outcome;
         } catch (Exception e) {
@@ -91,12 +91,12 @@ public final class Series {
         }
     }
 
-    private void finish(History history, int number, BiFunction<Storage, Path, Lease> leases) {
+    private void finish(SeriesHistory history, int number, BiFunction<Storage, Path, Lease> leases) {
         RunFolder run = folder.run(number);
         Recipe own = texts.reader().apply(run.recipe()).connectedLike(recipe);
         try (Lease lease = leases.apply(storage, run.lease())) {
             train(run, own, lease);
-            Outcome outcome = new Judge(
+            SeriesResult outcome = new PromotionGate(
                             spark,
                             recipe,
                             Lengths.of(new CheckpointStore(storage, run.checkpoints()))
@@ -109,8 +109,8 @@ public final class Series {
     }
 
     /** Updates the promoted model, prunes old runs and returns the last run's outcome. */
-    private Outcome settled() {
-        History closed = History.of(storage, folder);
+    private SeriesResult settled() {
+        SeriesHistory closed = SeriesHistory.of(storage, folder);
         closed.promoted().ifPresent(this::point);
         prune(closed);
         return closed.last().orElseThrow();
@@ -166,18 +166,18 @@ public final class Series {
      * Updates the pointer to the promoted model. It is derived from the outcomes, so a kill between writing an outcome
      * and the pointer is harmless.
      */
-    private void point(Outcome promoted) {
+    private void point(SeriesResult promoted) {
         SeriesFolder.Promoted wanted = promoted.promoted(recipe.phases().get(0).model());
         if (!folder.promoted(storage).equals(Optional.of(wanted))) {
             folder.promote(storage, wanted);
         }
     }
 
-    private void prune(History history) {
-        List<Integer> closed = history.closed().stream().map(Outcome::run).toList();
+    private void prune(SeriesHistory history) {
+        List<Integer> closed = history.closed().stream().map(SeriesResult::run).toList();
         int keep = RecipeTexts.settings(recipe).keepRuns();
         List<Integer> kept = closed.subList(Math.max(0, closed.size() - keep), closed.size());
-        int promoted = history.promoted().map(Outcome::run).orElse(0);
+        int promoted = history.promoted().map(SeriesResult::run).orElse(0);
         for (int run : folder.runs(storage)) {
             if (run < kept.get(0) && run != promoted) {
                 // Delete the recipe first, so that a partly deleted folder is not taken for a run.

@@ -16,9 +16,9 @@ import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.state.StoredMoments;
 import org.waggle.driver.state.TrainedWeightsWriter;
 import org.waggle.driver.state.WeightShard;
@@ -73,7 +73,7 @@ public final class CheckpointStage {
         context.describe("load checkpoint");
         List<InitialWeights> weights = sources(folder, "");
         StoredMoments moments = moments(folder);
-        ShardCut cut = cut();
+        ShardLayout cut = cut();
         return updateStage.keep(
                 version,
                 updates,
@@ -125,7 +125,7 @@ public final class CheckpointStage {
 
     /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
     private JavaRDD<WeightShard> master(Policies policies) {
-        StateHolding holding = context.holding();
+        StateStorage holding = context.holding();
         return context.engine().precision() == Precision.FLOAT32
                 ? policies.weights()
                 : policies.optimizer().map(shard -> holding.weights(shard, Precision.FLOAT32));
@@ -149,7 +149,7 @@ public final class CheckpointStage {
         return List.copyOf(sources);
     }
 
-    private ShardCut cut() {
+    private ShardLayout cut() {
         return context.cut();
     }
 

@@ -21,7 +21,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
-import org.waggle.executor.evaluator.AskedTask;
+import org.waggle.executor.evaluator.EvaluatorTask;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.reward.external.PythonEnvironment;
@@ -106,7 +106,7 @@ public final class EvaluationStage {
                 StepContext.single(seed).with(columns));
         Sampler sampler = evaluator.search().orElseGet(() -> new PlainSampler(evaluator.sampling()));
         RolloutWorker roller = new RolloutWorker(
-                context.task().with(new AskedTask(context.recipe().task(), evaluator)),
+                context.task().with(new EvaluatorTask(context.recipe().task(), evaluator)),
                 Split.HELD_OUT,
                 context.sampler(
                         new Guarded<>("sampler of evaluator " + name, sampler, timeout),

@@ -17,16 +17,16 @@ import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.driver.plan.Experience;
-import org.waggle.driver.spark.BesideRdd;
+import org.waggle.driver.spark.ColocatedRdd;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.spark.GradientShuffle;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.GradientShard;
-import org.waggle.driver.state.Handover;
+import org.waggle.driver.state.LocalGradientTransfer;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.Policy;
@@ -77,7 +77,10 @@ public final class GradientStage {
     }
 
     private LaneWork lane(
-            List<GradientWorker> workers, Policies policies, ReferenceRecipe reference, Handover handover) {
+            List<GradientWorker> workers,
+            Policies policies,
+            ReferenceRecipe reference,
+            LocalGradientTransfer handover) {
         return new LaneWork(
                 List.copyOf(workers),
                 PolicyGather.of(context, policies),
@@ -95,15 +98,16 @@ public final class GradientStage {
      *     needs it
      * @param parts computes each lane's contribution to each shard, and passes it through the given handover
      */
-    public Gradient reduce(Policies policies, Function<Handover, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
-        Handover handover = context.holding().handover();
+    public Gradient reduce(
+            Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
+        LocalGradientTransfer handover = context.holding().handover();
         JavaRDD<GradientShard> arriving = GradientShuffle.byShard(parts.apply(handover), context.shards());
-        return sum(BesideRdd.of(policies.optimizer(), arriving), handover);
+        return sum(ColocatedRdd.of(policies.optimizer(), arriving), handover);
     }
 
-    private Gradient sum(JavaRDD<GradientShard> arriving, Handover handover) {
-        ShardCut cut = context.cut();
-        StateHolding holding = context.holding();
+    private Gradient sum(JavaRDD<GradientShard> arriving, LocalGradientTransfer handover) {
+        ShardLayout cut = context.cut();
+        StateStorage holding = context.holding();
         // One replica suffices: it lasts one update, and can be summed again from the lanes' parts.
         JavaRDD<ReducedShard> reduced = Transfers.persist(
                 arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(holding, cut, shard, arrived), true),
@@ -115,7 +119,7 @@ public final class GradientStage {
     }
 
     private static Iterator<ReducedShard> reduce(
-            StateHolding holding, ShardCut cut, int shard, Iterator<GradientShard> arrived) {
+            StateStorage holding, ShardLayout cut, int shard, Iterator<GradientShard> arrived) {
         List<GradientShard> parts = new ArrayList<>();
         arrived.forEachRemaining(parts::add);
         return List.of(holding.sum(shard, cut.length(shard), parts)).iterator();
@@ -128,7 +132,8 @@ public final class GradientStage {
      * @param partials the driver's summary of each shard, in shard order
      * @param handover carried the lanes' contributions to the sum
      */
-    public record Gradient(JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, Handover handover)
+    public record Gradient(
+            JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, LocalGradientTransfer handover)
             implements AutoCloseable {
         /** Must be called once this gradient has been applied. */
         public void spent() {
@@ -146,10 +151,10 @@ public final class GradientStage {
             List<GradientWorker> workers,
             PolicyGather policy,
             LaneReference reference,
-            ShardCut cut,
+            ShardLayout cut,
             GradientTransport transport,
-            StateHolding holding,
-            Handover handover)
+            StateStorage holding,
+            LocalGradientTransfer handover)
             implements GatherRdd.LaneFunction<ArrowBatch, Tuple2<Integer, GradientShard>> {
         @Override
         public Iterator<Tuple2<Integer, GradientShard>> apply(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.api.java.JavaRDD;
 import org.waggle.common.arrow.ArrowBatch;
-import org.waggle.common.recipe.Generation;
+import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.gradient.TrainerScores;
@@ -14,7 +14,7 @@ import org.waggle.executor.rollout.RolloutWorker;
 /** Samples for evaluators and previews from the current weights: on the executors, or from the vLLM servers. */
 record HeldOutSampling(RunContext context) {
     boolean usesServers() {
-        return context.servers().isPresent() && new Generation(context.recipe()).evaluatesOnServers();
+        return context.servers().isPresent() && new AuxiliaryGeneration(context.recipe()).evaluatesOnServers();
     }
 
     /**

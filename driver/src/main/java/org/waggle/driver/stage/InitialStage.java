@@ -7,7 +7,7 @@ import org.waggle.common.data.Precision;
 import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
-import org.waggle.driver.state.ShardCut;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.optimizer.OptimizerShard;
@@ -37,7 +37,7 @@ public final class InitialStage {
     public Policies fresh(List<InitialWeights> weights, long version) {
         context.describe("initial weights");
         List<InitialWeights> sources = List.copyOf(weights);
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         return updateStage.keep(
                 version,
                 0,
@@ -60,7 +60,7 @@ public final class InitialStage {
     /** Loads and persists each node's weights as a reference policy. */
     public JavaRDD<WeightShard> reference(List<InitialWeights> weights) {
         List<InitialWeights> sources = List.copyOf(weights);
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         List<Precision> precisions = context.precisions();
         return keep(shards().map(shard -> WeightShard.of(
                 precisions.get(cut.node(shard)),

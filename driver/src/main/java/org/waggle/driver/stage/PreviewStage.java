@@ -13,7 +13,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.Generation;
+import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.spark.Transfers;
@@ -22,7 +22,7 @@ import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
-import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.rollout.RolloutWorker;
 import org.waggle.executor.sampler.PlainSampler;
@@ -83,8 +83,8 @@ public final class PreviewStage {
                 .findFirst();
         long copyBytes =
                 model.shape().decodingMemory(context.engine().precision()).reorderedWeights();
-        boolean canDecode =
-                new Generation(recipe).evaluatesOnExecutors() && (own.isPresent() || copyBytes <= UNPLANNED_BYTES);
+        boolean canDecode = new AuxiliaryGeneration(recipe).evaluatesOnExecutors()
+                && (own.isPresent() || copyBytes <= UNPLANNED_BYTES);
         if (!model.shape().hasLmHead() || !(canDecode || new HeldOutSampling(context).usesServers())) {
             return Optional.empty();
         }
@@ -115,7 +115,7 @@ public final class PreviewStage {
         try {
             Problem problem = context.task()
                     .ask("held-out problem " + index, task -> task.problem(context.seed(), Split.HELD_OUT, index));
-            return new PromptRoom(model, settings).tokens(TokenizerCache.prompts(model), problem).length > 0;
+            return new ContextLengthCheck(model, settings).tokens(TokenizerCache.prompts(model), problem).length > 0;
         } catch (RunException e) {
             return false;
         }

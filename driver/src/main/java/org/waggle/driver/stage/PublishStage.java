@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Split;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.recipe.Generation;
+import org.waggle.common.recipe.AuxiliaryGeneration;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.storage.SerializableStorage;
@@ -28,9 +28,9 @@ import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.vllm.Fleet;
-import org.waggle.executor.vllm.Probe;
 import org.waggle.executor.vllm.Publication;
 import org.waggle.executor.vllm.Publications;
+import org.waggle.executor.vllm.VersionProbe;
 
 /** Writes a policy version for the inference servers and scores its probe, in one task. */
 public final class PublishStage {
@@ -60,7 +60,7 @@ public final class PublishStage {
                 publications.folder(name).toString(),
                 probePrompt());
         GatherRdd.Lanes oneTask = new GatherRdd.Lanes(1, 1, context.engine().shards());
-        Probe probe = Transfers.collect(GatherRdd.of(
+        VersionProbe probe = Transfers.collect(GatherRdd.of(
                         context.spark().parallelize(List.of(0), 1), 0, List.of(policies.weights()), oneTask, writing))
                 .get(0);
         return new Publication(policies.version(), name, probe, needsProcessedLogprobs());
@@ -69,7 +69,7 @@ public final class PublishStage {
     /** Covers all phases and evaluators, so that the first probe finds an unsuitable server. */
     private boolean needsProcessedLogprobs() {
         Recipe recipe = context.recipe();
-        Stream<SamplingSettings> evaluated = new Generation(recipe).evaluatesOnServers()
+        Stream<SamplingSettings> evaluated = new AuxiliaryGeneration(recipe).evaluatesOnServers()
                 ? recipe.evaluators().values().stream()
                         .map(Evaluator::sampling)
                         .filter(settings -> settings.temperature() > 0)
@@ -95,9 +95,10 @@ public final class PublishStage {
     }
 
     private record Writing(PolicyGather gather, SerializableStorage files, String folder, int[] prompt)
-            implements GatherRdd.LaneFunction<Integer, Probe> {
+            implements GatherRdd.LaneFunction<Integer, VersionProbe> {
         @Override
-        public Iterator<Probe> apply(int node, int lane, Iterator<Integer> work, List<Iterable<WeightShard>> weights) {
+        public Iterator<VersionProbe> apply(
+                int node, int lane, Iterator<Integer> work, List<Iterable<WeightShard>> weights) {
             NodeModels models = gather.nodes().value();
             ModelSpec spec = models.specs().get(node);
             FrozenTensors frozen = spec.adapter() instanceof Lora
@@ -116,7 +117,7 @@ public final class PublishStage {
                     storage.replace(new Path(path, name), bytes);
                 }
             });
-            Probe probe = gather.use(node, weights.get(0), policy -> Probe.of(policy.policy(), prompt));
+            VersionProbe probe = gather.use(node, weights.get(0), policy -> VersionProbe.of(policy.policy(), prompt));
             return List.of(probe).iterator();
         }
     }

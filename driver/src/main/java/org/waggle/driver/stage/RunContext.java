@@ -25,8 +25,8 @@ import org.waggle.common.spi.Task;
 import org.waggle.driver.spark.GatherRdd;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.episode.Episodes;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.inference.EpisodeRunner;
@@ -53,7 +53,7 @@ public record RunContext(
         String run,
         Broadcast<NodeModels> nodes,
         StopSignal stop,
-        StateHolding holding,
+        StateStorage holding,
         Replication replication,
         RunCode code,
         Optional<Fleet> servers) {
@@ -64,7 +64,7 @@ public record RunContext(
             String run,
             Broadcast<NodeModels> nodes,
             StopSignal stop,
-            StateHolding holding) {
+            StateStorage holding) {
         this(
                 spark,
                 recipe,
@@ -113,8 +113,8 @@ public record RunContext(
     }
 
     /** Returns the shard boundaries of all nodes' models. */
-    public ShardCut cut() {
-        return ShardCut.of(specs(), engine().shards());
+    public ShardLayout cut() {
+        return ShardLayout.of(specs(), engine().shards());
     }
 
     /** The models of the nodes, in their order. */

@@ -9,8 +9,8 @@ import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.vllm.Probe;
 import org.waggle.executor.vllm.QuantizationProbe;
+import org.waggle.executor.vllm.VersionProbe;
 
 /** Verifies the vLLM servers before the first step of a run that evaluates on them or has a quantized base. */
 record ServerCheckStage(RunContext context) {
@@ -42,7 +42,7 @@ record ServerCheckStage(RunContext context) {
         NodeModels nodes = gather.nodes().value();
         ComputeSettings settings = ComputeSettings.of(gather.engine(), TaskGpus.ofTask());
         return QuantizationProbe.ofOriginal(nodes.specs().get(0), nodes.bases().get(0), settings, prompt)
-                .map(original ->
-                        new QuantizationProbe(gather.useBase(0, base -> Probe.of(base.policy(), prompt)), original));
+                .map(original -> new QuantizationProbe(
+                        gather.useBase(0, base -> VersionProbe.of(base.policy(), prompt)), original));
     }
 }

@@ -6,9 +6,9 @@ import java.util.List;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.FlatRange;
@@ -26,7 +26,7 @@ import org.waggle.executor.policy.ModelSpec;
  * @param cut which node a shard belongs to
  */
 public record ShardUpdate(
-        List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardCut cut)
+        List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardLayout cut)
         implements Serializable {
     /**
      * A value head.
@@ -48,7 +48,7 @@ public record ShardUpdate(
             List<OptimizerRecipe> recipes,
             double[] learningRates,
             List<Double> norms,
-            ShardCut cut,
+            ShardLayout cut,
             List<ModelSpec> specs,
             double valueRate) {
         List<Head> heads = new ArrayList<>();
@@ -79,7 +79,7 @@ public record ShardUpdate(
     }
 
     /** Returns the shard after the update. The holding decides whether the old version survives. */
-    StateShard apply(StateShard shard, StateHolding holding, ReducedShard gradient) {
+    StateShard apply(StateShard shard, StateStorage holding, ReducedShard gradient) {
         int node = cut.node(shard.index());
         if (Double.isNaN(learningRates[node])) {
             return new StateShard(shard.index(), shard.updates(), holding.next(shard));

@@ -12,9 +12,9 @@ import org.waggle.driver.spark.Actions;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.optimizer.OptimizerShard;
 
@@ -35,7 +35,7 @@ public final class UpdateStage {
     /** Computes the next version of all policies, waits for it, and releases the old one. */
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
         context.stop().commit();
-        StateHolding holding = context.holding();
+        StateStorage holding = context.holding();
         FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step = (reduced, state) ->
                 List.of(update.apply(state.next(), holding, reduced.next())).iterator();
         Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
@@ -46,7 +46,7 @@ public final class UpdateStage {
     /** Computes a copy of the weights after a step of plain gradient descent. The policies stay as they are. */
     public Trial trial(double learningRate, GradientStage.Gradient gradient, Policies policies) {
         List<Precision> precisions = context.precisions();
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, WeightShard> step = (reduced, state) -> {
             StateShard shard = state.next();
             OptimizerShard values = shard.values();
@@ -86,7 +86,7 @@ public final class UpdateStage {
             return policies;
         }
         context.stop().commit();
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
             int node = cut.node(shard.index());
             long last = cut.parameters()[node] - 1 - cut.from(shard.index());
@@ -116,10 +116,10 @@ public final class UpdateStage {
      * weights get one replica, because they can be derived from that state.
      */
     public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
-        StateHolding holding = context.holding();
+        StateStorage holding = context.holding();
         JavaRDD<StateShard> state = Transfers.persist(made.map(holding::hold), context.stateStorage());
         List<Precision> precisions = context.precisions();
-        ShardCut cut = context.cut();
+        ShardLayout cut = context.cut();
         JavaRDD<WeightShard> weights = Transfers.persist(
                 state.map(shard -> holding.weights(shard, precisions.get(cut.node(shard.index())))),
                 StorageLevel.MEMORY_AND_DISK());

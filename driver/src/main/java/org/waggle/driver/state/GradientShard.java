@@ -5,7 +5,7 @@ import java.nio.FloatBuffer;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.GradientTransport;
-import org.waggle.driver.state.Handover.Ticket;
+import org.waggle.driver.state.LocalGradientTransfer.Ticket;
 import org.waggle.executor.optimizer.GradientValues;
 
 /** One lane's part of one shard of the gradient. */
@@ -21,7 +21,7 @@ public final class GradientShard implements Serializable {
      *
      * @param lane lane that computed it; parts are summed in lane order
      * @param values [shard length], not to be modified; may be libtorch memory that is valid only as long as the lane's
-     *     task or its {@link Handover}
+     *     task or its {@link LocalGradientTransfer}
      * @param transport its encoding in the shuffle
      * @param sums the lane's metrics; only in a node's first shard
      */

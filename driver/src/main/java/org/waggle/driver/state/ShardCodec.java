@@ -71,7 +71,7 @@ public enum ShardCodec {
         @Override
         public void write(DataOutput output, Object value) throws IOException {
             GradientShard shard = (GradientShard) value;
-            Handover.Ticket ticket = shard.ticket();
+            LocalGradientTransfer.Ticket ticket = shard.ticket();
             output.writeInt(shard.lane());
             output.writeBoolean(ticket != null);
             if (ticket != null) {
@@ -91,7 +91,8 @@ public enum ShardCodec {
         public GradientShard read(DataInput input) throws IOException {
             int lane = input.readInt();
             if (input.readBoolean()) {
-                return Handover.redeem(new Handover.Ticket(input.readLong(), lane, input.readInt()));
+                return LocalGradientTransfer.redeem(
+                        new LocalGradientTransfer.Ticket(input.readLong(), lane, input.readInt()));
             }
             GradientTransport transport = GradientTransport.valueOf(input.readUTF());
             float[] values = switch (transport) {

@@ -21,7 +21,7 @@ import org.waggle.executor.optimizer.OptimizerShard;
  * @param nodes names of the nodes' models, [nodes]
  * @param cut which node a shard belongs to
  */
-public record StoredMoments(SerializableStorage hadoop, String folder, List<String> nodes, ShardCut cut)
+public record StoredMoments(SerializableStorage hadoop, String folder, List<String> nodes, ShardLayout cut)
         implements Serializable {
     private static final String FIRST = "exp_avg";
     private static final String SECOND = "exp_avg_sq";

@@ -111,6 +111,6 @@ public record Meet(
 
     @Override
     public Exchange open(RunContext context, Run run) {
-        return new SwarmExchange(context, this, run, OtherJobs.join(context, this, run));
+        return new SwarmExchange(context, this, run, RemotePeers.join(context, this, run));
     }
 }

@@ -49,6 +49,6 @@ public record Share(
 
     @Override
     public Exchange open(RunContext context, Run run) {
-        return new SwarmExchange(context, this, run, new OwnNodes(context));
+        return new SwarmExchange(context, this, run, new LocalPeers(context));
     }
 }

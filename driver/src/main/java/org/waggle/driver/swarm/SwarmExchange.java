@@ -17,8 +17,8 @@ import org.waggle.driver.swarm.ExchangeStage.Taken;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.score.ScoreWorker;
 import org.waggle.executor.swarm.ExchangeWorker;
-import org.waggle.executor.swarm.External;
 import org.waggle.executor.swarm.ExternalScoring;
+import org.waggle.executor.swarm.OffPolicyCorrection;
 
 /**
  * Adds external groups to each node's own groups in a round. A lazy implementation of SAPO's {@code SampleExternal}
@@ -27,7 +27,7 @@ import org.waggle.executor.swarm.ExternalScoring;
 final class SwarmExchange implements Exchange {
     private final RunContext context;
     private final Sharing sharing;
-    private final History history;
+    private final ExchangeHistory history;
     private final Peers peers;
     private final ExchangeStage stage;
 
@@ -35,7 +35,7 @@ final class SwarmExchange implements Exchange {
     SwarmExchange(RunContext context, Sharing sharing, Run run, Peers peers) {
         this.context = context;
         this.sharing = sharing;
-        this.history = new History(context.names().size(), run.lines());
+        this.history = new ExchangeHistory(context.names().size(), run.lines());
         this.peers = peers;
         this.stage = new ExchangeStage(context);
     }
@@ -61,7 +61,10 @@ final class SwarmExchange implements Exchange {
         Map<String, Double> numbers =
                 new SwarmMetrics(context.names(), decisions).of(own.summaries(), taken.reports(), external);
         numbers.putAll(settled);
-        return new Round(own.and(taken.batches(), external, taken::close), new External(sharing.offPolicy()), numbers);
+        return new Round(
+                own.and(taken.batches(), external, taken::close),
+                new OffPolicyCorrection(sharing.offPolicy()),
+                numbers);
     }
 
     @Override

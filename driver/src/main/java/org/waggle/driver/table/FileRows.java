@@ -15,24 +15,24 @@ import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.source.DataFiles;
-import org.waggle.driver.dataset.source.DataLook;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.FileSummary;
-import org.waggle.driver.dataset.source.Origin;
 import org.waggle.driver.dataset.source.RowDecoder;
-import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.RowLocation;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Unfit;
 
 /** The rows of the data files that training would read from a path. */
 public final class FileRows {
     private final SparkSession spark;
     private final String path;
-    private final DataLook look;
+    private final FileSchemaInference look;
     private final DataFormat format;
-    private final Origin.Files files;
+    private final DataOrigin.Files files;
 
     /**
      * Finds the files, and prints a hint if the path has others, such as those of a test split.
@@ -43,12 +43,12 @@ public final class FileRows {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
         this.spark = spark;
         this.path = path;
-        this.look = new DataLook(storage, path);
+        this.look = new FileSchemaInference(storage, path);
         this.format = look.format();
-        this.files = new Origin.Files(new DataFiles(storage, format).of(path));
+        this.files = new DataOrigin.Files(new DataFiles(storage, format).of(path));
         FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, Optional.empty()).stream()
                 .filter(line -> line.startsWith("skipped files"))
-                .forEach(line -> Hints.print(line + "; pass the path of a file to read it"));
+                .forEach(line -> InferenceHints.print(line + "; pass the path of a file to read it"));
     }
 
     /** Whether the files declare the types of their columns, so that {@link #table} can read them. */
@@ -78,14 +78,21 @@ public final class FileRows {
 
     private org.waggle.executor.task.Dataset task(Map<String, String> columns) {
         return new org.waggle.executor.task.Dataset(
-                path, format, columns, Map.of(), new HeldOut.Share(0), Integer.MAX_VALUE, Unfit.REFUSE, Unfit.REFUSE);
+                path,
+                format,
+                columns,
+                Map.of(),
+                new HeldOut.Share(0),
+                Integer.MAX_VALUE,
+                BadRowAction.REFUSE,
+                BadRowAction.REFUSE);
     }
 
     private record Decoding(RowDecoder decoder, SerializableStorage hadoop)
             implements MapPartitionsFunction<Row, String> {
         @Override
         public Iterator<String> call(Iterator<Row> rows) {
-            RowPlace place = new RowPlace(hadoop.open());
+            RowLocation place = new RowLocation(hadoop.open());
             Iterable<Row> all = () -> rows;
             return StreamSupport.stream(all.spliterator(), false)
                     .peek(place::next)
@@ -94,7 +101,7 @@ public final class FileRows {
                     .iterator();
         }
 
-        private String decoded(Row row, RowPlace place) {
+        private String decoded(Row row, RowLocation place) {
             try {
                 return decoder.decode(row).toString();
             } catch (BadRow e) {

@@ -3,8 +3,8 @@ package org.waggle.driver.table;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.source.TableLook;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.run.RunResolutionContext;
 
 /** Finds the images of a table whose prompt column the caller names, which turns the recipe's own detection off. */
 public final class ImageTables {
@@ -13,9 +13,9 @@ public final class ImageTables {
     /** Returns the column with the images; empty if there is none, or the model does not generate images. */
     public static String column(Dataset<Row> table, String model) {
         Storage storage = new Storage(table.sparkSession().sparkContext().hadoopConfiguration());
-        return TableLook.imageColumn(table.schema())
+        return TableSchemaInference.imageColumn(table.schema())
                 .filter(column ->
-                        RunSurroundings.generatesImages(storage, TableTraining.model(table.sparkSession(), model)))
+                        RunResolutionContext.generatesImages(storage, TableTraining.model(table.sparkSession(), model)))
                 .orElse("");
     }
 }

@@ -58,9 +58,10 @@ final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
         }
         if (isFound) {
             rows.clear();
-            Hints.print("some rows have the same prompt and seed, so their samples are not independent (set n for"
-                    + " several samples of each row, or seed_column, in Spark ML seedCol, to a column that tells the"
-                    + " rows apart)");
+            InferenceHints.print(
+                    "some rows have the same prompt and seed, so their samples are not independent (set n for"
+                            + " several samples of each row, or seed_column, in Spark ML seedCol, to a column that tells the"
+                            + " rows apart)");
         }
     }
 

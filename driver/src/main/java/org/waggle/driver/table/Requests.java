@@ -16,8 +16,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.driver.table.RowsWithColumns.Input;
 import org.waggle.driver.table.RowsWithColumns.Result;
@@ -31,8 +31,8 @@ import org.waggle.executor.policy.OpenPolicy;
  */
 record Requests(
         InferenceRows prompts,
-        Draws draws,
-        Needs needs,
+        RowSampling draws,
+        RequiredColumns needs,
         @Nullable RepeatedSeeds repeated) implements Serializable {
     /** Says how long the completions of a request may be. */
     @FunctionalInterface
@@ -96,7 +96,7 @@ record Requests(
         Seed seed = new Seed(draws.seed())
                 .at(problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());
         Optional<JsonNode> own =
-                draws.seedColumn().isEmpty() ? Optional.empty() : Values.optional(row, draws.seedColumn());
-        return own.map(value -> seed.at("row").at(Values.shown(value))).orElse(seed);
+                draws.seedColumn().isEmpty() ? Optional.empty() : RowValues.optional(row, draws.seedColumn());
+        return own.map(value -> seed.at("row").at(RowValues.shown(value))).orElse(seed);
     }
 }

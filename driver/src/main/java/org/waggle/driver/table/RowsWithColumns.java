@@ -65,7 +65,7 @@ final class RowsWithColumns implements Iterator<Row> {
      * @param decoder reads the last incoming column
      * @param hasEpisode whether there is a column of transcripts
      */
-    record Layout(RowDecoder decoder, Draws draws, boolean hasEpisode) implements Serializable {}
+    record Layout(RowDecoder decoder, RowSampling draws, boolean hasEpisode) implements Serializable {}
 
     /**
      * The values of the new columns.

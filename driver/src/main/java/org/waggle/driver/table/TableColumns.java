@@ -161,7 +161,7 @@ record TableColumns(StructType schema, SQLConf conf) {
     }
 
     /** Returns the schema with the indices of an output's samples appended, if they are numbered. */
-    StructType withSamples(String output, Draws draws) {
+    StructType withSamples(String output, RowSampling draws) {
         return draws.isNumbered()
                 ? with(output + TableModel.SAMPLE, DataTypes.IntegerType).schema()
                 : schema;

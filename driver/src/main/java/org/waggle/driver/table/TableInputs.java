@@ -20,7 +20,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.InferenceRows;
 import org.waggle.driver.dataset.source.RowDecoder;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.RowTask;
@@ -103,7 +103,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     }
 
     /** Returns the reader of rows. As in training, no episode starts with a prefill. */
-    InferenceRows rows(Needs needs) {
+    InferenceRows rows(RequiredColumns needs) {
         Map<String, String> parts = new TreeMap<>(roles);
         parts.keySet().removeIf(TableRoles::isPrompt);
         PromptRecipe prefills = needs.consumers().openEpisodes()
@@ -118,8 +118,9 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
                 .toList();
         if (!added.isEmpty()) {
-            Hints.print("the prompts include %s, as in training on this table (drop or rename a column to omit it)"
-                    .formatted(String.join(", ", added)));
+            InferenceHints.print(
+                    "the prompts include %s, as in training on this table (drop or rename a column to omit it)"
+                            .formatted(String.join(", ", added)));
         }
         if (model.columns().isEmpty() || prompt().isEmpty()) {
             return;
@@ -129,8 +130,9 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
                         .noneMatch(read -> table.areSame(read, column)))
                 .toList();
         if (!omitted.isEmpty()) {
-            Hints.print("the prompts omit %s, which the model was not trained with (join it to %s to include it)"
-                    .formatted(String.join(", ", omitted), prompt()));
+            InferenceHints.print(
+                    "the prompts omit %s, which the model was not trained with (join it to %s to include it)"
+                            .formatted(String.join(", ", omitted), prompt()));
         }
     }
 

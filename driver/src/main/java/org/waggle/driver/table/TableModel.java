@@ -30,11 +30,11 @@ import org.waggle.common.spi.DeterministicSampler;
 import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.run.EnvironmentSpec;
 import org.waggle.driver.run.LazySpark;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.SamplerSpec;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.spark.Versions;
@@ -83,7 +83,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         Versions.requireSupported();
         Storage storage = storage(spark);
         InferenceModel model = new ModelLoader(storage).read(source, ModelChoice.NEWEST);
-        model.model().hints().forEach(Hints::print);
+        model.model().hints().forEach(InferenceHints::print);
         return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model));
     }
 
@@ -141,14 +141,14 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     /** Validates the columns of {@link #answered} under the active session, and returns the schema of its result. */
-    public static StructType answeredSchema(StructType schema, String input, String output, Draws draws) {
+    public static StructType answeredSchema(StructType schema, String input, String output, RowSampling draws) {
         return validated(schema, input, draws)
                 .withOutput(output, DataTypes.StringType)
                 .withSamples(output, draws);
     }
 
     /** Validates the columns of {@link #played} under the active session, and returns the schema of its result. */
-    public static StructType playedSchema(StructType schema, String input, String output, Draws draws) {
+    public static StructType playedSchema(StructType schema, String input, String output, RowSampling draws) {
         return validated(schema, input, draws)
                 .withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, transcript())
@@ -157,12 +157,12 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
 
     /** Validates the columns of {@link #scored} under the active session, and returns the schema of its result. */
     public static StructType scoredSchema(StructType schema, String input, String reply, String output) {
-        TableColumns columns = validated(schema, input, Draws.one(0));
+        TableColumns columns = validated(schema, input, RowSampling.one(0));
         columns.reply(reply);
         return columns.withOutput(output, DataTypes.DoubleType).schema();
     }
 
-    private static TableColumns validated(StructType schema, String input, Draws draws) {
+    private static TableColumns validated(StructType schema, String input, RowSampling draws) {
         TableColumns columns = new TableColumns(schema, SQLConf.get());
         new TableRoles(columns).inferred(input);
         if (!draws.seedColumn().isEmpty()) {
@@ -178,14 +178,15 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
      *     not fit the model
      */
     public Dataset<Row> answered(
-            Dataset<Row> table, String input, String output, SamplingSettings settings, Draws draws) {
+            Dataset<Row> table, String input, String output, SamplingSettings settings, RowSampling draws) {
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input).ofPrompts();
         requireRoom(settings);
         requireVariety(settings, draws);
-        Requests requests = requests(table, inputs, draws, Needs.NONE, isRandom(settings));
+        Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
-        return sampled(table, inputs, requests, result.withSamples(output, draws), new Answers(requests, settings));
+        return sampled(
+                table, inputs, requests, result.withSamples(output, draws), new RowCompletions(requests, settings));
     }
 
     /**
@@ -200,19 +201,19 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
             String input,
             String output,
             SamplingSettings settings,
-            Draws draws,
+            RowSampling draws,
             String environment) {
         EpisodeRunner runner = runner(table.sparkSession().sparkContext(), environment);
         runner.validate(model.spec(), settings);
         requireVariety(settings, draws);
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input);
-        Needs needs = Needs.NONE.with(runner.environment().component());
+        RequiredColumns needs = RequiredColumns.NONE.with(runner.environment().component());
         Requests requests = requests(table, inputs, draws, needs, isRandom(settings));
         StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new EpisodeAnswers(requests, settings, runner))
+        return sampled(table, inputs, requests, result, new RowEpisodes(requests, settings, runner))
                 .withColumn(output + EPISODE, functions.from_json(TableColumns.column(output + EPISODE), transcript()));
     }
 
@@ -223,18 +224,23 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
      * @throws RunException as {@link #answered} and {@link SamplerSpec#read} do
      */
     public Dataset<Row> searched(
-            Dataset<Row> table, String input, String output, SamplingSettings settings, Draws draws, SamplerSpec spec) {
+            Dataset<Row> table,
+            String input,
+            String output,
+            SamplingSettings settings,
+            RowSampling draws,
+            SamplerSpec spec) {
         JavaSparkContext spark = context(table);
         Storage storage = storage(table.sparkSession());
         TableColumns columns = TableColumns.of(table);
         TableInputs all = TableInputs.of(columns, model, input);
-        RunSurroundings around = new RunSurroundings(storage, spark.getConf());
+        RunResolutionContext around = new RunResolutionContext(storage, spark.getConf());
         SamplerRunner runner = spec.read(around, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
         Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
         requireRoom(sampler.settings());
         SamplerRunner prepared = runner.with(new ClusterResources(spark).prepare(runner.parts()));
-        Needs needs = Needs.NONE.with(runner.channels());
-        SearchedAnswers.needingAnswer(needs).ifPresent(all::requireAnswer);
+        RequiredColumns needs = RequiredColumns.NONE.with(runner.channels());
+        RowSearch.needingAnswer(needs).ifPresent(all::requireAnswer);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
         Requests requests = requests(
                 table,
@@ -243,7 +249,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                 needs,
                 !(sampler instanceof DeterministicSampler) && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
-        return sampled(table, inputs, requests, result, new SearchedAnswers(requests, prepared.withCode()));
+        return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
     }
 
     private void requireRoom(SamplingSettings settings) {
@@ -254,7 +260,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                 "must be less than %d, the model's context length".formatted(contextLength()));
     }
 
-    private static void requireVariety(SamplingSettings settings, Draws draws) {
+    private static void requireVariety(SamplingSettings settings, RowSampling draws) {
         Check.that(
                 draws.samples() == 1 || settings.temperature() > 0,
                 "temperature",
@@ -267,13 +273,13 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     private static Requests requests(
-            Dataset<Row> table, TableInputs inputs, Draws draws, Needs needs, boolean isRandom) {
+            Dataset<Row> table, TableInputs inputs, RowSampling draws, RequiredColumns needs, boolean isRandom) {
         String seeds = draws.seedColumn().isEmpty()
                 ? ""
                 : inputs.table().any(draws.seedColumn()).path();
         return new Requests(
                 inputs.rows(needs),
-                new Draws(draws.seed(), seeds, draws.samples(), draws.isNumbered()),
+                new RowSampling(draws.seed(), seeds, draws.samples(), draws.isNumbered()),
                 needs,
                 isRandom ? RepeatedSeeds.on(table.sparkSession().sparkContext()) : null);
     }
@@ -285,7 +291,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     private static EpisodeRunner runner(SparkContext context, String spec) {
-        RunSurroundings around = new RunSurroundings(new Storage(context.hadoopConfiguration()), context.getConf());
+        RunResolutionContext around =
+                new RunResolutionContext(new Storage(context.hadoopConfiguration()), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {
@@ -307,7 +314,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
      * @throws RunException if there is none
      */
     public String reply(Dataset<Row> table, String input) {
-        return ReplyColumn.usual(TableInputs.of(TableColumns.of(table), model, input));
+        return CompletionColumn.usual(TableInputs.of(TableColumns.of(table), model, input));
     }
 
     /**
@@ -319,14 +326,14 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
      */
     public Dataset<Row> scored(Dataset<Row> table, String input, String reply, String output) {
         TableColumns columns = TableColumns.of(table);
-        ReplyColumn column = ReplyColumn.of(columns, model, input, reply);
+        CompletionColumn column = CompletionColumn.of(columns, model, input, reply);
         return mapped(
                 table,
                 column.inputs(),
                 Source.Selection.WITH_ROLE,
-                Draws.one(0),
+                RowSampling.one(0),
                 columns.withOutput(output, DataTypes.DoubleType).schema(),
-                new ReplyScores(column.inputs().rows(Needs.NONE), column.path(), column.isDocument()));
+                new CompletionLogProbs(column.inputs().rows(RequiredColumns.NONE), column.path(), column.isDocument()));
     }
 
     /** Writes the model and its inference settings, and prints any hint about the export. */
@@ -335,7 +342,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
                     settings.save(model.precision());
                     settings.saveColumns(model.columns());
                 })
-                .ifPresent(Hints::print);
+                .ifPresent(InferenceHints::print);
     }
 
     private static JavaSparkContext context(Dataset<Row> table) {
@@ -346,7 +353,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
             Dataset<Row> table,
             TableInputs inputs,
             Source.Selection selection,
-            Draws draws,
+            RowSampling draws,
             StructType result,
             RowsWithColumns.Work work) {
         TableInputs.Encoded encoded = inputs.encoded(table, selection);
@@ -356,7 +363,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         new ClusterResources(context(table)).prepareWeights(model.model());
         Broadcast<InferenceModel> sent = Transfers.broadcast(context(table), model);
         String name = key;
-        Layout layout = new Layout(encoded.decoder(), draws, work instanceof EpisodeAnswers);
+        Layout layout = new Layout(encoded.decoder(), draws, work instanceof RowEpisodes);
         return encoded.rows()
                 .mapPartitions(
                         (MapPartitionsFunction<Row, Row>)

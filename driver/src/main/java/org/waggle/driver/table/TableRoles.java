@@ -13,11 +13,13 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.InferenceRows;
-import org.waggle.driver.dataset.source.TableLook;
+import org.waggle.driver.dataset.source.TableSchemaInference;
 import org.waggle.driver.table.TableColumns.Resolved;
 import org.waggle.executor.task.RowTask;
 
-/** Assigns roles to the columns of a table through {@link TableLook}, for training and for inference alike. */
+/**
+ * Assigns roles to the columns of a table through {@link TableSchemaInference}, for training and for inference alike.
+ */
 record TableRoles(TableColumns table) {
     /** How a message calls the table. */
     static final String PATH = "of the table";
@@ -157,7 +159,7 @@ record TableRoles(TableColumns table) {
 
     private SortedMap<String, String> byTypes(String[] names) {
         StructField[] fields = table.schema().fields();
-        return TableLook.columns(
+        return TableSchemaInference.columns(
                 new StructType(IntStream.range(0, fields.length)
                         .mapToObj(i -> new StructField(names[i], fields[i].dataType(), true, fields[i].metadata()))
                         .toArray(StructField[]::new)),

@@ -30,8 +30,8 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.run.LengthChange;
 import org.waggle.driver.run.Reports;
-import org.waggle.driver.run.RunSurroundings;
-import org.waggle.driver.run.Screen;
+import org.waggle.driver.run.RunConsole;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.run.StepListener;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.Versions;
@@ -139,7 +139,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
             new MemoryCheck(PlacedRun.on(context, RunMemory.of(read, storage))).requireHeap();
         }
         RunFolder folder = TrainingRun.prepare(context, read, root, new RecipeWriter(components).write(read));
-        return new TrainingRun(context, read, folder, new Screen(out, Surface.LOG), stop)
+        return new TrainingRun(context, read, folder, new RunConsole(out, Surface.LOG), stop)
                 .steeredBy(listener)
                 .run()
                 .summary();
@@ -148,7 +148,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /** Resolves and validates the recipe. */
     Recipe read(JavaSparkContext context, ComponentRegistry components, String name) {
         Storage storage = new Storage(context.hadoopConfiguration());
-        RunSurroundings around = new RunSurroundings(
+        RunResolutionContext around = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
         return new RecipeReader(components, around)
                 .read(name, recipe, overrides, tried -> TrainingRun.tried(tried, storage));
@@ -184,7 +184,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
                 .resumed(folder.recipe().toString(), new RunFolders(storage).recipe(run), overrides);
         try (Lease lease = Lease.acquire(storage, folder.lease())) {
             new LengthChange(storage, folder, components()).store(stored);
-            return new TrainingRun(context, stored, folder, new Screen(out, Surface.LOG), stop)
+            return new TrainingRun(context, stored, folder, new RunConsole(out, Surface.LOG), stop)
                     .steeredBy(listener)
                     .run(lease)
                     .summary();

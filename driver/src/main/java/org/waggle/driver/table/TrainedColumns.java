@@ -6,7 +6,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructType;
-import org.waggle.driver.dataset.source.TableLook;
+import org.waggle.driver.dataset.source.TableSchemaInference;
 
 /** Connects the prompt column of training with the input column of inference. */
 public final class TrainedColumns {
@@ -35,7 +35,7 @@ public final class TrainedColumns {
     public static String override(Dataset<Row> table, String column) {
         ObjectNode columns = JsonNodeFactory.instance.objectNode();
         new TableRoles(TableColumns.of(table))
-                .named(column, names -> TableLook.columns(table.toDF(names), TableRoles.PATH))
+                .named(column, names -> TableSchemaInference.columns(table.toDF(names), TableRoles.PATH))
                 .forEach(columns::put);
         return "task.columns=" + columns;
     }

@@ -52,7 +52,7 @@ public final class Trackers {
     private final Storage storage;
     private final Queue<String> told = new ConcurrentLinkedQueue<>();
 
-    private final List<Delivery> deliveries;
+    private final List<TrackerQueue> deliveries;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final Runnable hook = this::endNow;
     private Set<Integer> sampled = Set.of();
@@ -72,7 +72,7 @@ public final class Trackers {
                 new TrackedRun(recipe.name(), folder.name(), 0, parameters, new FolderFiles(storage, folder.root()));
         RolloutReader reader = new RolloutReader(new RolloutTable(storage, folder.rollouts()));
         deliveries = recipe.trackers().stream()
-                .map(tracker -> new Delivery(
+                .map(tracker -> new TrackerQueue(
                         tracker,
                         run,
                         step -> reader.samples(step, SAMPLES).stream()
@@ -101,7 +101,7 @@ public final class Trackers {
         if (deliveries.isEmpty()) {
             return;
         }
-        add(new Parcel.Beginning(finished));
+        add(new TrackerEvent.Beginning(finished));
         // End times are not stored, so estimate them from the step durations.
         Instant ended = Instant.now();
         Deque<TrackedStep> steps = new ArrayDeque<>();
@@ -120,9 +120,9 @@ public final class Trackers {
 
     /** Queues a step's metrics and, for some steps, a few completions. */
     private void show(TrackedStep step) {
-        add(new Parcel.Numbers(step));
+        add(new TrackerEvent.Numbers(step));
         if (sampled.contains(step.number())) {
-            add(new Parcel.Samples(step.number()));
+            add(new TrackerEvent.Samples(step.number()));
         }
     }
 
@@ -158,7 +158,7 @@ public final class Trackers {
                             .flatMap(folder -> ModelFile.of(storage, folder).stream())
                             .toList());
             modelBytes = model.bytes();
-            add(new Parcel.Model(model));
+            add(new TrackerEvent.Model(model));
         } catch (RunException e) {
             // This failure must not fail a finished run.
             told.add("cannot log the model to trackers: " + e.getMessage());
@@ -182,7 +182,7 @@ public final class Trackers {
             over(how == RunEnd.FINISHED ? PATIENCE.plusSeconds(modelBytes / LEAST_BYTES_PER_SECOND) : LAST_TRIES);
         }
         deliveries.stream()
-                .map(Delivery::givenUp)
+                .map(TrackerQueue::givenUp)
                 .filter(unsent -> !unsent.isEmpty())
                 .forEach(unsent -> told.add("%s (send it with: %s)".formatted(unsent, again)));
         told().forEach(news -> say.accept("hint: " + news));
@@ -200,7 +200,7 @@ public final class Trackers {
     }
 
     private void last(RunEnd how) {
-        add(new Parcel.End(how));
+        add(new TrackerEvent.End(how));
         deliveries.forEach(delivery -> delivery.endWithin(LAST_TRIES));
     }
 
@@ -208,7 +208,7 @@ public final class Trackers {
         Instant end = Instant.now().plus(patience);
         boolean isOver = true;
         try {
-            for (Delivery delivery : deliveries) {
+            for (TrackerQueue delivery : deliveries) {
                 isOver &= delivery.isOverWithin(Duration.between(Instant.now(), end));
             }
         } catch (InterruptedException e) {
@@ -218,7 +218,7 @@ public final class Trackers {
         return isOver;
     }
 
-    private void add(Parcel parcel) {
+    private void add(TrackerEvent parcel) {
         deliveries.forEach(delivery -> delivery.add(parcel));
     }
 }

@@ -12,7 +12,7 @@ class ChartPainterTest {
 
     @Test
     void aLineGoesThroughItsValues() {
-        String svg = ChartPainter.lines(chart(Series.line("a", X, new double[] {0, 0.5, 1})));
+        String svg = ChartPainter.lines(chart(ChartSeries.line("a", X, new double[] {0, 0.5, 1})));
 
         assertThat(svg).contains("<path class=\"line c1\" d=\"M74.0 208.0L251.0 115.0L428.0 22.0\"/>");
     }
@@ -20,7 +20,7 @@ class ChartPainterTest {
     @Test
     void whatIsNotFiniteLeavesAGap() {
         double[] x = {0, 1, 2, 3, 4};
-        String svg = ChartPainter.lines(chart(Series.line("a", x, new double[] {0, 0, Double.NaN, 1, 1})));
+        String svg = ChartPainter.lines(chart(ChartSeries.line("a", x, new double[] {0, 0, Double.NaN, 1, 1})));
 
         assertThat(svg).contains("d=\"M74.0 208.0L162.5 208.0M339.5 22.0L428.0 22.0\"");
     }
@@ -28,7 +28,7 @@ class ChartPainterTest {
     @Test
     void theSpreadOfALineIsABand() {
         double[] error = {0.25, 0.25, 0.25};
-        Series series = Series.spread("a", Series.Style.LINE, X, new double[] {0.5, 0.5, 0.5}, error);
+        ChartSeries series = ChartSeries.spread("a", ChartSeries.Style.LINE, X, new double[] {0.5, 0.5, 0.5}, error);
 
         assertThat(ChartPainter.lines(chart(series)))
                 .contains("<path class=\"band c1\" d=\"M74.0 68.5L251.0 68.5L428.0 68.5"
@@ -37,8 +37,8 @@ class ChartPainterTest {
 
     @Test
     void theSpreadOfMarkersIsErrorBars() {
-        Series series = Series.spread(
-                "a", Series.Style.MARKED, X, new double[] {0.5, 0.5, 0.5}, new double[] {0.25, 0.25, 0.25});
+        ChartSeries series = ChartSeries.spread(
+                "a", ChartSeries.Style.MARKED, X, new double[] {0.5, 0.5, 0.5}, new double[] {0.25, 0.25, 0.25});
 
         assertThat(ChartPainter.lines(chart(series)))
                 .contains("<line class=\"error c1\" x1=\"251.0\" y1=\"161.5\" x2=\"251.0\" y2=\"68.5\"/>")
@@ -48,7 +48,8 @@ class ChartPainterTest {
 
     @Test
     void manyMarkersAreABand() {
-        Series series = Series.spread("a", Series.Style.MARKED, new double[61], new double[61], new double[61]);
+        ChartSeries series =
+                ChartSeries.spread("a", ChartSeries.Style.MARKED, new double[61], new double[61], new double[61]);
 
         assertThat(ChartPainter.lines(chart(series)))
                 .contains("class=\"band c1\"")
@@ -57,8 +58,8 @@ class ChartPainterTest {
 
     @Test
     void severalSeriesHaveALegendAndEachATip() {
-        Series one = Series.line("one", X, new double[] {0, 0.5, 1});
-        Series two = Series.line("two", X, new double[] {1, 1, 0});
+        ChartSeries one = ChartSeries.line("one", X, new double[] {0, 0.5, 1});
+        ChartSeries two = ChartSeries.line("two", X, new double[] {1, 1, 0});
         String svg =
                 ChartPainter.lines(new Chart("Both", "step", "share", List.of(one, two), List.of(), Chart.Range.SHARE));
 
@@ -70,12 +71,12 @@ class ChartPainterTest {
 
     @Test
     void oneSeriesNeedsNoLegend() {
-        assertThat(ChartPainter.lines(chart(Series.line("a", X, X)))).doesNotContain("legend");
+        assertThat(ChartPainter.lines(chart(ChartSeries.line("a", X, X)))).doesNotContain("legend");
     }
 
     @Test
     void axesAreLabelled() {
-        assertThat(ChartPainter.lines(chart(Series.line("a", X, X))))
+        assertThat(ChartPainter.lines(chart(ChartSeries.line("a", X, X))))
                 .contains("<text class=\"name\" x=\"251.0\" y=\"244.0\">step</text>")
                 .contains("rotate(-90)\">share</text>")
                 .contains("<text class=\"tick end\" x=\"68.0\" y=\"26.0\">1</text>")
@@ -88,7 +89,7 @@ class ChartPainterTest {
                 "Loss",
                 "step",
                 "loss",
-                List.of(Series.line("a", new double[] {1, 2, 3, 4}, new double[] {0, 0, 0, 0})),
+                List.of(ChartSeries.line("a", new double[] {1, 2, 3, 4}, new double[] {0, 0, 0, 0})),
                 List.of(new Chart.Mark(0, "sft"), new Chart.Mark(2, "grpo")),
                 Chart.Range.SHARE);
 
@@ -101,7 +102,7 @@ class ChartPainterTest {
     @Test
     void stackedAreasStandOnEachOther() {
         double[] halves = {0.5, 0.5, 0.5};
-        List<Series> parts = List.of(Series.line("below", X, halves), Series.line("above", X, halves));
+        List<ChartSeries> parts = List.of(ChartSeries.line("below", X, halves), ChartSeries.line("above", X, halves));
         Chart chart = new Chart("Time", "step", "seconds", parts, List.of(), Chart.Range.SHARE);
 
         assertThat(ChartPainter.stacked(chart))
@@ -118,7 +119,7 @@ class ChartPainterTest {
                 "<i>",
                 "a&b",
                 "\"y\"",
-                List.of(Series.line("<x>", X, X), Series.line("'", X, X)),
+                List.of(ChartSeries.line("<x>", X, X), ChartSeries.line("'", X, X)),
                 List.of(new Chart.Mark(0, "<p>")),
                 Chart.Range.VALUES);
 
@@ -143,12 +144,12 @@ class ChartPainterTest {
 
     @Test
     void aSeriesOfUnequalLengthsIsRefused() {
-        assertThatThrownBy(() -> Series.line("a", X, new double[2]))
+        assertThatThrownBy(() -> ChartSeries.line("a", X, new double[2]))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid series a: 3 x, 2 y, 0 low, 0 high (lengths must agree)");
     }
 
-    private static Chart chart(Series series) {
+    private static Chart chart(ChartSeries series) {
         return new Chart("Title", "step", "share", List.of(series), List.of(), Chart.Range.SHARE);
     }
 }

@@ -1,10 +1,10 @@
 package org.waggle.driver.dataset;
 
 import java.util.Map;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.HeldOut;
-import org.waggle.executor.task.Unfit;
 
 /** Datasets as tests want them. */
 public final class Settings {
@@ -22,7 +22,7 @@ public final class Settings {
                 extract,
                 new HeldOut.Share(0.1),
                 100,
-                Unfit.REFUSE,
-                Unfit.REFUSE);
+                BadRowAction.REFUSE,
+                BadRowAction.REFUSE);
     }
 }

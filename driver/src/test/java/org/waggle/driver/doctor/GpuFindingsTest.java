@@ -57,7 +57,7 @@ class GpuFindingsTest {
     void anAssignedGpuBeyondTheVisibleOnesFails() {
         Cluster cluster = cluster("1", 1L << 30, Optional.empty());
 
-        assertThat(Examination.ALL.stream().flatMap(examination -> examination.findings(cluster).stream()))
+        assertThat(ClusterCheck.ALL.stream().flatMap(examination -> examination.findings(cluster).stream()))
                 .filteredOn(finding -> finding.subject().equals("gpus"))
                 .extracting(Finding::verdict)
                 .containsExactly(Verdict.FAILED);
@@ -80,7 +80,7 @@ class GpuFindingsTest {
     }
 
     private Verdict memory(long bytes, RunMemory need) {
-        return new MemoryExamination()
+        return new ExecutorMemoryCheck()
                 .findings(cluster("0", bytes, Optional.of(need)))
                 .get(1)
                 .verdict();

@@ -26,7 +26,7 @@ import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 
 class GpuFitTest {
@@ -62,7 +62,7 @@ class GpuFitTest {
 
     @Test
     void aNewRunOnAClusterFitsTheGpuThatAnExecutorReports() throws IOException {
-        Recipe asked = models.recipe("qwen3-0.6b", new RunSurroundings(STORAGE, cluster(1), () -> 22 * GIB));
+        Recipe asked = models.recipe("qwen3-0.6b", new RunResolutionContext(STORAGE, cluster(1), () -> 22 * GIB));
 
         assertThat(asked.engine().slots())
                 .isLessThan(256)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Problem;
-import org.waggle.common.recipe.Objection;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.CompletionReward;
@@ -52,7 +52,7 @@ class JudgePlanTest {
 
     @Test
     void aWrappedClassifierWithoutALabelIsRejectedBeforeTheRun() throws IOException {
-        Objection objection = wrapped("two-labels").objection().orElseThrow();
+        DeferredRecipeError objection = wrapped("two-labels").objection().orElseThrow();
         assertThat(objection.path()).isEqualTo("rewards.other.reward.reward");
         assertThat(objection.what()).contains("NEGATIVE, POSITIVE");
     }

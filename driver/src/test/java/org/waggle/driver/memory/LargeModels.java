@@ -15,7 +15,7 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunSurroundings;
+import org.waggle.driver.run.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.BuiltinPlugin;
@@ -48,10 +48,10 @@ record LargeModels(Path root) {
 
     /** Resolves GRPO on a dataset, with default settings. */
     Recipe recipe(String shape, SparkConf conf, String... overrides) throws IOException {
-        return recipe(shape, new RunSurroundings(STORAGE, conf), overrides);
+        return recipe(shape, new RunResolutionContext(STORAGE, conf), overrides);
     }
 
-    Recipe recipe(String shape, RunSurroundings around, String... overrides) throws IOException {
+    Recipe recipe(String shape, RunResolutionContext around, String... overrides) throws IOException {
         String yaml = """
                 models: {policy: %s}
                 task: {path: ../recipes/data/products.jsonl, columns: {prompt: question, answer: answer}}

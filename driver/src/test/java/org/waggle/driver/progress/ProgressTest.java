@@ -71,7 +71,7 @@ class ProgressTest {
 
     @Test
     void paceIsTheMeanOfTheLatestSteps() {
-        Pace pace = new Pace(0, Instant.EPOCH);
+        EtaEstimator pace = new EtaEstimator(0, Instant.EPOCH);
         assertThat(pace.left(10)).isEmpty();
         pace.ended(1, Instant.ofEpochSecond(2));
         pace.ended(2, Instant.ofEpochSecond(6));
@@ -83,7 +83,7 @@ class ProgressTest {
 
     @Test
     void paceForgetsWhatIsTwentyStepsOld() {
-        Pace pace = new Pace(0, Instant.EPOCH);
+        EtaEstimator pace = new EtaEstimator(0, Instant.EPOCH);
         pace.ended(1, Instant.ofEpochSecond(1000));
         for (int step = 2; step <= 21; step++) {
             pace.ended(step, Instant.ofEpochSecond(1000 + step));

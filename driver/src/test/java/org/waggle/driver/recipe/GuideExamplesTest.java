@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.JobRecipes;
 import org.waggle.common.recipe.RecipeReader;
-import org.waggle.common.recipe.Surroundings;
+import org.waggle.common.recipe.ResolutionContext;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
 class GuideExamplesTest {
@@ -64,7 +64,7 @@ class GuideExamplesTest {
     }
 
     /** A small chat model and the datasets that the guides name. */
-    private record ExampleEnvironment() implements Surroundings {
+    private record ExampleEnvironment() implements ResolutionContext {
         @Override
         public Cluster cluster() {
             return new Cluster(1, 8, false);

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.RecipeWriter;
-import org.waggle.common.recipe.Surroundings;
+import org.waggle.common.recipe.ResolutionContext;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
@@ -18,7 +18,7 @@ import org.waggle.executor.BuiltinPlugin;
  *
  * @param file the recipe
  */
-public record ShippedRecipe(Path file) implements Surroundings {
+public record ShippedRecipe(Path file) implements ResolutionContext {
     static final Checkpoint SMOLLM2 = new Checkpoint(
             134_515_008,
             true,

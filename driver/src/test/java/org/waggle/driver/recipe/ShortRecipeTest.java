@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.recipe.AdapterRecipe;
-import org.waggle.common.recipe.GivenRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.PromptRecipe.Chat;
+import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.ReferenceRecipe;
@@ -189,7 +189,7 @@ class ShortRecipeTest {
 
     @Test
     void theGivenRecipeIsTheSameWhateverIsAroundItAndSaysWhoNamedIt() {
-        GivenRecipe given = READER.given("recipes/my.yaml", TEN_LINES, List.of("seed=7"));
+        RawRecipe given = READER.given("recipes/my.yaml", TEN_LINES, List.of("seed=7"));
 
         assertThat(READER.given("my.yaml", "# again\n" + TEN_LINES + "seed: 7\n", List.of()))
                 .isEqualTo(given);

@@ -179,7 +179,7 @@ class ReportPageTest {
         }
 
         assertThat(titles(page(lines))).containsExactly("Reward", "Dropped completions", "Loss", "Loss");
-        assertThat(new ChartSections(new Run(lines)).overview())
+        assertThat(new ChartSections(new RunMetrics(lines)).overview())
                 .contains(">310</text>")
                 .doesNotContain(">100</text>", "dropped");
     }

@@ -14,9 +14,9 @@ import org.waggle.common.recipe.OptimizerRecipe;
 import org.waggle.common.recipe.ScheduleRecipe;
 import org.waggle.driver.state.GradientShard;
 import org.waggle.driver.state.ReducedShard;
-import org.waggle.driver.state.ShardCut;
-import org.waggle.driver.state.StateHolding;
+import org.waggle.driver.state.ShardLayout;
 import org.waggle.driver.state.StateShard;
+import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.optimizer.AdamW;
 import org.waggle.executor.optimizer.OptimizerShard;
 
@@ -29,10 +29,10 @@ class ShardUpdateTest {
             new double[] {1},
             new double[] {0.5},
             List.of(new ShardUpdate.Head(3, 1)),
-            new ShardCut(new long[] {3}, 1));
+            new ShardLayout(new long[] {3}, 1));
 
-    private static final StateHolding ON_EXECUTORS = new StateHolding.OnExecutors();
-    private static final StateHolding IN_ONE_PROCESS = new StateHolding.InOneProcess(GradientTransport.FLOAT32);
+    private static final StateStorage ON_EXECUTORS = new StateStorage.OnExecutors();
+    private static final StateStorage IN_ONE_PROCESS = new StateStorage.InOneProcess(GradientTransport.FLOAT32);
 
     private static StateShard state() {
         return StateShard.fresh(0, 0, new float[] {1, 2, 3});
@@ -69,7 +69,7 @@ class ShardUpdateTest {
                 UPDATE.scales(),
                 new double[] {Double.NaN},
                 UPDATE.heads(),
-                new ShardCut(new long[] {3}, 1));
+                new ShardLayout(new long[] {3}, 1));
         StateShard old = state();
         StateShard next = idle.apply(old, ON_EXECUTORS, gradient());
         assertThat(next.values().weights()).containsExactly(1, 2, 3);

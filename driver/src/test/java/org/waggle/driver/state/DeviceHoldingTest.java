@@ -35,8 +35,8 @@ class DeviceHoldingTest {
     /** What Spark would take a megabyte for in arrays. */
     private static final long SMALL = 500;
 
-    private final StateHolding holding =
-            new StateHolding.OnDevice(new DeviceShard.Place(DeviceValues.newOwner(), -1, 1));
+    private final StateStorage holding =
+            new StateStorage.OnDevice(new DeviceShard.Place(DeviceValues.newOwner(), -1, 1));
 
     @AfterEach
     void free() {
@@ -81,7 +81,7 @@ class DeviceHoldingTest {
                         ComputeSettings.cpu(1, 32),
                         new WeightPieces(model.weights(), size, Precision.FLOAT32));
                 GradientAccumulator lane = open.policy().accumulator()) {
-            GradientValues values = new StateHolding.OnExecutors().gradient(lane, 7, size);
+            GradientValues values = new StateStorage.OnExecutors().gradient(lane, 7, size);
             lane.add(
                     TokenBatch.of(List.of(new TokenBatch.Family(new int[] {1}, List.of(new int[] {2})))),
                     1,

@@ -66,7 +66,7 @@ class ReducedShardTest {
 
     @Test
     void partsThatWereLeftAtAHandoverAreAddedInPlace() {
-        Handover handover = Handover.begin();
+        LocalGradientTransfer handover = LocalGradientTransfer.begin();
         float[] first = all(1);
         List<GradientShard> parts = List.of(handover.leave(0, part(1, all(2))), handover.leave(0, part(0, first)));
 

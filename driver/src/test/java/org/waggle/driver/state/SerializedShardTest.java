@@ -60,7 +60,7 @@ class SerializedShardTest {
 
     @Test
     void aTicketIsRedeemedWhereItArrives() {
-        Handover handover = Handover.begin();
+        LocalGradientTransfer handover = LocalGradientTransfer.begin();
         GradientShard left = handover.leave(
                 0, new GradientShard(1, FloatBuffer.wrap(VALUES), GradientTransport.FLOAT32, new WeightedSums()));
         GradientShard arrived = arrived(left);

@@ -45,7 +45,7 @@ public record AllRewards(
 
     /** Validates the ranges. */
     public AllRewards {
-        Tries.check(problems, samples, List.of(1), 0, sampling);
+        AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
         Check.that(
                 !weights.isEmpty() && weights.values().stream().allMatch(Double::isFinite),
                 "weights",
@@ -74,7 +74,7 @@ public record AllRewards(
         List<Completion> completions = group.group().completions();
         double[] totals = new double[completions.size()];
         weights.forEach((channel, weight) -> {
-            Scores scores = Tries.scores(channel, group);
+            Scores scores = AtKEvaluator.scores(channel, group);
             Arrays.setAll(totals, i -> totals[i] + weight * scores.values()[i]);
             IntStream.range(0, totals.length)
                     .filter(scores::applies)
@@ -99,7 +99,7 @@ public record AllRewards(
     @Override
     public String objection(Collection<String> channels) {
         return weights.keySet().stream()
-                .map(channel -> Tries.objection(channel, channels))
+                .map(channel -> AtKEvaluator.objection(channel, channels))
                 .filter(objection -> !objection.isEmpty())
                 .findFirst()
                 .orElse("");

@@ -96,7 +96,7 @@ public record BestOfMajority(
 
     /** Checks every range, and the expression. */
     public BestOfMajority {
-        Tries.check(problems, samples, k, threshold, sampling);
+        AtKEvaluator.check(problems, samples, k, threshold, sampling);
         Check.that(alpha >= 0 && alpha <= 1, "alpha", alpha, "must be in [0, 1]");
         AnswerPattern.check(answer);
         k = List.copyOf(k);
@@ -133,8 +133,8 @@ public record BestOfMajority(
 
     private List<Answer> answers(ScoredGroup group) {
         AnswerPattern pattern = new AnswerPattern(answer);
-        double[] rewards = Tries.scores(judge, group).values();
-        double[] truth = Tries.scores(channel, group).values();
+        double[] rewards = AtKEvaluator.scores(judge, group).values();
+        double[] truth = AtKEvaluator.scores(channel, group).values();
         List<Completion> completions = group.group().completions();
         Map<String, Answer> answers = new LinkedHashMap<>();
         for (int i = 0; i < truth.length; i++) {
@@ -159,7 +159,7 @@ public record BestOfMajority(
 
     @Override
     public String objection(Collection<String> channels) {
-        String objection = Tries.objection(judge, channels);
-        return objection.isEmpty() ? Tries.objection(channel, channels) : objection;
+        String objection = AtKEvaluator.objection(judge, channels);
+        return objection.isEmpty() ? AtKEvaluator.objection(channel, channels) : objection;
     }
 }

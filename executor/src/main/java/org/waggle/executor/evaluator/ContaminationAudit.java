@@ -82,7 +82,7 @@ public record ContaminationAudit(
                             + " can continue a prefix)",
                     problem.id());
         }
-        CutQuestion cut = CutQuestion.of(problem.prompt(), share);
+        SplitQuestion cut = SplitQuestion.of(problem.prompt(), share);
         Map<String, String> extra = new HashMap<>(problem.extra());
         extra.put(REST, cut.rest());
         return new Problem(problem.id(), cut.beginning(), problem.answer(), extra);
@@ -96,11 +96,11 @@ public record ContaminationAudit(
     @Override
     public SortedMap<String, Double> measure(ScoredGroup group) {
         Problem asked = group.group().problem();
-        CutQuestion cut = new CutQuestion(asked.prompt(), asked.extra().getOrDefault(REST, ""));
+        SplitQuestion cut = new SplitQuestion(asked.prompt(), asked.extra().getOrDefault(REST, ""));
         SortedMap<String, Double> measured = greedy().measure(group);
         measured.keySet().retainAll(metrics());
         if (!cut.rest().isBlank()) {
-            CutQuestion.Likeness likeness =
+            SplitQuestion.Likeness likeness =
                     cut.likeness(group.group().completions().get(0).text());
             measured.put(EXACT, likeness.isExact() ? 1.0 : 0.0);
             measured.put(ROUGE, likeness.rougeL());

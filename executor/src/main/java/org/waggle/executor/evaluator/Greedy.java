@@ -67,8 +67,9 @@ public record Greedy(
 
     @Override
     public SortedMap<String, Double> measure(ScoredGroup group) {
-        double score =
-                Arrays.stream(Tries.scores(channel, group).values()).average().orElseThrow();
+        double score = Arrays.stream(AtKEvaluator.scores(channel, group).values())
+                .average()
+                .orElseThrow();
         return new TreeMap<>(Map.of(MEAN_SCORE, score, PASS, score >= threshold ? 1.0 : 0.0));
     }
 
@@ -79,7 +80,7 @@ public record Greedy(
 
     @Override
     public String objection(Collection<String> channels) {
-        return Tries.objection(channel, channels);
+        return AtKEvaluator.objection(channel, channels);
     }
 
     @Override

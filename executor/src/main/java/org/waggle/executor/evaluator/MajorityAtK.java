@@ -14,8 +14,8 @@ import org.waggle.common.data.SamplingSettings;
 
 /**
  * An unbiased estimate, from n completions, of the accuracy of majority voting over k: the exact mean over all subsets
- * of size k ({@link MajorityVote}). Ties are broken uniformly at random. A completion without an answer does not vote,
- * and an answer is correct if its first completion is.
+ * of size k ({@link MajorityVoteEstimator}). Ties are broken uniformly at random. A completion without an answer does
+ * not vote, and an answer is correct if its first completion is.
  *
  * <p>Paper: Self-consistency (arXiv:2203.11171), which votes once over all completions: k = n.
  */
@@ -41,10 +41,10 @@ public record MajorityAtK(
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
-        implements Tries {
+        implements AtKEvaluator {
     /** Checks every range, and the expression. */
     public MajorityAtK {
-        Tries.check(problems, samples, k, threshold, sampling);
+        AtKEvaluator.check(problems, samples, k, threshold, sampling);
         AnswerPattern.check(answer);
         k = List.copyOf(k);
     }
@@ -57,12 +57,12 @@ public record MajorityAtK(
     @Override
     public IntToDoubleFunction worth(List<Completion> completions, boolean[] right) {
         AnswerPattern pattern = new AnswerPattern(answer);
-        SortedMap<String, MajorityVote.Answer> answers = new TreeMap<>();
+        SortedMap<String, MajorityVoteEstimator.Answer> answers = new TreeMap<>();
         for (int i = 0; i < right.length; i++) {
-            MajorityVote.Answer one = new MajorityVote.Answer(1, right[i]);
+            MajorityVoteEstimator.Answer one = new MajorityVoteEstimator.Answer(1, right[i]);
             pattern.last(completions.get(i).text())
-                    .ifPresent(text -> answers.merge(text, one, MajorityVote.Answer::and));
+                    .ifPresent(text -> answers.merge(text, one, MajorityVoteEstimator.Answer::and));
         }
-        return new MajorityVote(right.length, new ArrayList<>(answers.values()))::correct;
+        return new MajorityVoteEstimator(right.length, new ArrayList<>(answers.values()))::correct;
     }
 }

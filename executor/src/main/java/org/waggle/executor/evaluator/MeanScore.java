@@ -35,7 +35,7 @@ public record MeanScore(
         implements Evaluator {
     /** Checks every range. */
     public MeanScore {
-        Tries.check(problems, samples, List.of(1), 0, sampling);
+        AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
     }
 
     @Override
@@ -45,7 +45,7 @@ public record MeanScore(
 
     @Override
     public SortedMap<String, Double> measure(ScoredGroup group) {
-        double[] scores = Tries.scores(channel, group).values();
+        double[] scores = AtKEvaluator.scores(channel, group).values();
         return new TreeMap<>(
                 Map.of(Greedy.MEAN_SCORE, Arrays.stream(scores).average().orElseThrow()));
     }
@@ -57,7 +57,7 @@ public record MeanScore(
 
     @Override
     public String objection(Collection<String> channels) {
-        return Tries.objection(channel, channels);
+        return AtKEvaluator.objection(channel, channels);
     }
 
     @Override

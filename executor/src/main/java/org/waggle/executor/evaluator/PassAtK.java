@@ -34,10 +34,10 @@ public record PassAtK(
 
         @Default("{}") @Doc("Sampling parameters. Temperature 0 is greedy decoding and requires samples: 1.")
         SamplingSettings sampling)
-        implements Tries {
+        implements AtKEvaluator {
     /** Checks every range. */
     public PassAtK {
-        Tries.check(problems, samples, k, threshold, sampling);
+        AtKEvaluator.check(problems, samples, k, threshold, sampling);
         k = List.copyOf(k);
     }
 

@@ -48,7 +48,7 @@ public record RewardAccuracy(
     /** Validates the ranges. */
     public RewardAccuracy {
         Check.that(samples >= 2, "samples", samples, "must be >= 2");
-        Tries.check(problems, samples, List.of(1), 0, sampling);
+        AtKEvaluator.check(problems, samples, List.of(1), 0, sampling);
     }
 
     @Override
@@ -58,8 +58,8 @@ public record RewardAccuracy(
 
     @Override
     public SortedMap<String, Double> measure(ScoredGroup group) {
-        double[] proxy = Tries.scores(judge, group).values();
-        double[] gold = Tries.scores(channel, group).values();
+        double[] proxy = AtKEvaluator.scores(judge, group).values();
+        double[] gold = AtKEvaluator.scores(channel, group).values();
         double highest = DoubleStream.of(proxy).max().orElseThrow();
         double[] ofBest = IntStream.range(0, gold.length)
                 .filter(i -> proxy[i] == highest)
@@ -87,8 +87,8 @@ public record RewardAccuracy(
 
     @Override
     public String objection(Collection<String> channels) {
-        String objection = Tries.objection(judge, channels);
-        return objection.isEmpty() ? Tries.objection(channel, channels) : objection;
+        String objection = AtKEvaluator.objection(judge, channels);
+        return objection.isEmpty() ? AtKEvaluator.objection(channel, channels) : objection;
     }
 
     @Override

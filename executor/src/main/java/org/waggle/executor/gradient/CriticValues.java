@@ -17,8 +17,8 @@ import org.waggle.executor.engine.Policy;
 public record CriticValues(int microBatchTokens) implements Serializable {
     /** Returns the groups with the values added to their completions' traces. */
     public List<Group> noted(Policy policy, List<Group> groups) {
-        float[][][] values = new SequenceValues(microBatchTokens).of(policy, DrawnSequences.of(groups));
-        return DrawnSequences.noted(
+        float[][][] values = new SequenceValues(microBatchTokens).of(policy, SampledSequences.of(groups));
+        return SampledSequences.noted(
                 groups,
                 (place, completion) -> completion.with(completion.trace().with(values[place][0])));
     }

@@ -43,7 +43,7 @@ public record DemonstrationWorker(Guarded<Task> task, Seed runSeed, ModelShape s
 
     private List<TrainingSequence> sequences(Prompts prompts, Demonstration shown, Seed seed) {
         if (!(shape instanceof MediaShape media)) {
-            return new Replies(prompts).demonstration(shown.problem(), shown.text());
+            return new CompletionEncoder(prompts).demonstration(shown.problem(), shown.text());
         }
         try {
             return List.of(media.demonstration(prompts.tokens(shown.problem()), shown.text(), seed.at("noise")));

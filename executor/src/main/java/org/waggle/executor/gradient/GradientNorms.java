@@ -17,13 +17,13 @@ public record GradientNorms(int microBatchTokens) implements Serializable {
     /** Adds {@link Completion#GRADIENT_NORM} to every completion, computed with the policy that sampled it. */
     public List<Group> noted(Policy policy, List<Group> groups) {
         float[] norms = norms(policy, groups);
-        return DrawnSequences.noted(
+        return SampledSequences.noted(
                 groups, (place, completion) -> completion.with(Completion.GRADIENT_NORM, Float.toString(norms[place])));
     }
 
     /** Returns the norms of all groups' completions, in order. */
     private float[] norms(Policy policy, List<Group> groups) {
-        List<TrainingSequence> sequences = DrawnSequences.of(groups);
+        List<TrainingSequence> sequences = SampledSequences.of(groups);
         float[] norms = new float[sequences.size()];
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cutEach(sequences)) {
             int[] lengths = micro.stream()

@@ -20,11 +20,11 @@ public record InitialLogProbs(Policy initial, int microBatchTokens) {
      * @param groups at least one, all sampled with the same settings
      */
     public List<Group> addedTo(List<Group> groups) {
-        List<TrainingSequence> sequences = DrawnSequences.of(groups);
+        List<TrainingSequence> sequences = SampledSequences.of(groups);
         double temperature = groups.get(0).settings().scoringTemperature();
         double[] logp = logp(sequences, 1);
         double[] tempered = temperature == 1 ? logp : logp(sequences, temperature);
-        return DrawnSequences.noted(
+        return SampledSequences.noted(
                 groups,
                 (index, completion) -> completion
                         .with(Completion.INITIAL_LOGP, Double.toString(logp[index]))

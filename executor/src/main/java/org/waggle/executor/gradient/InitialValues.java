@@ -21,8 +21,8 @@ public final class InitialValues {
      * @param values computes them before each token and after the last, [sequences][tokens + 1]
      */
     public static List<Group> addedTo(List<Group> groups, Function<List<TrainingSequence>, float[][]> values) {
-        float[][] initial = values.apply(DrawnSequences.of(groups));
-        return DrawnSequences.noted(groups, (index, completion) -> {
+        float[][] initial = values.apply(SampledSequences.of(groups));
+        return SampledSequences.noted(groups, (index, completion) -> {
             float[] sum = completion.trace().values().clone();
             for (int token = 0; token < sum.length; token++) {
                 sum[token] += initial[index][token];

@@ -23,7 +23,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * @param maxPositions the model's context length
  * @param steps splits a completion into steps
  */
-public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Steps steps) implements ItemMaker {
+public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, ReasoningSteps steps)
+        implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
         Labelled labelled = task.askPatiently("training problem " + index, it -> {
@@ -34,7 +35,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, St
         });
         List<String> given = labelled.steps();
         String text = given.isEmpty() ? labelled.reply().text() : String.join(steps.separator(), given);
-        TrainingSequence reply = new Replies(prompts).reply(labelled.problem(), text);
+        TrainingSequence reply = new CompletionEncoder(prompts).reply(labelled.problem(), text);
         if (reply.totalLength() > maxPositions) {
             throw RunException.input(
                     "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",
@@ -54,7 +55,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, St
 
     private int[] stepEnds(Tokenizer tokenizer, int[] tokens, Labelled labelled) {
         if (!labelled.steps().isEmpty()) {
-            return Steps.locate(tokenizer, tokens, labelled.steps());
+            return ReasoningSteps.locate(tokenizer, tokens, labelled.steps());
         }
         return steps.ends(tokenizer, tokens, labelled.reply().text());
     }

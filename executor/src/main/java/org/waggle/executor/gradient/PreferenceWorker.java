@@ -30,7 +30,7 @@ public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPosition
         });
         Problem problem = compared.problem();
         Preference preference = compared.preference();
-        List<TrainingSequence> pair = new Replies(prompts).pair(problem, preference);
+        List<TrainingSequence> pair = new CompletionEncoder(prompts).pair(problem, preference);
         pair.forEach(sequence -> check(sequence, problem));
         return new TrainingItem(id, new int[] {0, 1}, pair, 1, preference.probability(), preference.margin());
     }

@@ -33,7 +33,7 @@ public record RatingWorker(Guarded<Task> task, Seed runSeed, int maxPositions, L
                     problem,
                     it.demonstration(problem, runSeed.at("demonstration").at(index)));
         });
-        TrainingSequence reply = new Replies(prompts).reply(rated.problem(), rated.text());
+        TrainingSequence reply = new CompletionEncoder(prompts).reply(rated.problem(), rated.text());
         if (reply.totalLength() > maxPositions) {
             throw RunException.input(
                     "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",

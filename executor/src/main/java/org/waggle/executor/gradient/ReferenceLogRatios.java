@@ -27,8 +27,8 @@ public record ReferenceLogRatios(int microBatchTokens) implements Serializable {
     public List<Group> noted(Policy reference, List<Group> groups) {
         double temperature = groups.get(0).settings().scoringTemperature();
         TokenScores[] scores =
-                new TrainerScores(microBatchTokens).score(reference, DrawnSequences.of(groups), temperature);
-        return DrawnSequences.noted(groups, (index, completion) -> {
+                new TrainerScores(microBatchTokens).score(reference, SampledSequences.of(groups), temperature);
+        return SampledSequences.noted(groups, (index, completion) -> {
             TokenTrace trace = completion.trace();
             float[] ratios = new float[trace.length()];
             for (int token = 0; token < ratios.length; token++) {

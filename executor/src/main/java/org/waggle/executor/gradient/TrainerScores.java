@@ -37,8 +37,8 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
      */
     public List<Group> noted(Policy policy, List<Group> groups) {
         SamplingSettings settings = groups.get(0).settings();
-        TokenScores[] scores = score(policy, DrawnSequences.of(groups), settings.scoringTemperature());
-        return DrawnSequences.noted(groups, (index, completion) -> {
+        TokenScores[] scores = score(policy, SampledSequences.of(groups), settings.scoringTemperature());
+        return SampledSequences.noted(groups, (index, completion) -> {
             TokenTrace trace = completion.trace();
             float[] logp = settings.excludesTokens() ? masked(scores[index].logp(), trace) : trace.logpPolicy();
             return completion.with(new TokenTrace(

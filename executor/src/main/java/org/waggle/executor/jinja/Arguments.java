@@ -18,7 +18,7 @@ record Arguments(List<Object> positional, Map<String, Object> named, Work work) 
         if (!has(place, name)) {
             throw TemplateFailure.of("missing argument %s", name);
         }
-        return value(place, name, None.NONE);
+        return value(place, name, NoneValue.NONE);
     }
 
     Object value(int place, String name, Object otherwise) {

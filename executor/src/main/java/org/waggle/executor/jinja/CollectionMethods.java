@@ -20,7 +20,7 @@ final class CollectionMethods {
                     case "get" ->
                         arguments -> {
                             Object value = map.get(arguments.value(0, "key"));
-                            return value == null ? arguments.value(1, "default", None.NONE) : value;
+                            return value == null ? arguments.value(1, "default", NoneValue.NONE) : value;
                         };
                     default -> null;
                 });

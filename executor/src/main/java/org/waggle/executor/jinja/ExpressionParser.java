@@ -12,7 +12,7 @@ import org.waggle.executor.jinja.Token.Kind;
 /** A recursive-descent parser for Jinja expressions, from the lowest operator precedence to the highest. */
 final class ExpressionParser {
     private static final Set<String> COMPARISONS = Set.of("==", "!=", "<", "<=", ">", ">=");
-    private static final Expression NONE = new Literals.Constant(None.NONE);
+    private static final Expression NONE = new Literals.Constant(NoneValue.NONE);
     private static final Expression MISSING = new Literals.Constant(new Undefined("an if without else has no value"));
 
     private final TokenStream tokens;

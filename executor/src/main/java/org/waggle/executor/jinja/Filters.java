@@ -23,8 +23,8 @@ final class Filters {
                     "format",
                     (value, arguments) ->
                             PercentFormat.of(PythonText.str(value), arguments.positional(), arguments.work()))
-            .add("wordcount", (value, arguments) ->
-                    (long) Split.forwards(PythonText.str(value), arguments).size())
+            .add("wordcount", (value, arguments) -> (long)
+                    StringSplit.forwards(PythonText.str(value), arguments).size())
             .add("default d", Filters::orElse)
             .add("attr", (value, arguments) -> Attributes.named(value, arguments.text(0, "name")))
             .add("int", (value, arguments) -> integer(value, arguments.value(0, "default", 0L)))

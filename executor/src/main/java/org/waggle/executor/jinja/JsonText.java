@@ -16,13 +16,13 @@ import java.util.TreeMap;
 record JsonText(boolean ascii, String indent, List<String> separators, boolean sorted) {
     /** Implements transformers' {@code tojson} filter. */
     static String of(Object value, Arguments arguments) {
-        Object indent = arguments.value(1, "indent", None.NONE);
-        boolean isIndented = indent != None.NONE;
+        Object indent = arguments.value(1, "indent", NoneValue.NONE);
+        boolean isIndented = indent != NoneValue.NONE;
         String unit = indent instanceof Long width ? " ".repeat((int) Math.max(0, Math.min(width, 100))) : "";
         JsonText json = new JsonText(
                 arguments.flag(0, "ensure_ascii"),
                 isIndented ? "\n" + (indent instanceof String text ? text : unit) : "",
-                separators(arguments.value(2, "separators", None.NONE), isIndented),
+                separators(arguments.value(2, "separators", NoneValue.NONE), isIndented),
                 arguments.flag(3, "sort_keys"));
         Output out = new Output(arguments.work());
         json.write(value, json.indent.isEmpty() ? "" : "\n", out);
@@ -69,7 +69,7 @@ record JsonText(boolean ascii, String indent, List<String> separators, boolean s
     }
 
     private static String scalar(Object value) {
-        if (value == None.NONE) {
+        if (value == NoneValue.NONE) {
             return "null";
         }
         if (value instanceof Boolean || value instanceof Long) {

@@ -26,7 +26,7 @@ final class JsonValues {
                 node.properties().forEach(field -> map.put(field.getKey(), of(field.getValue())));
                 yield Collections.unmodifiableMap(map);
             }
-            default -> None.NONE;
+            default -> NoneValue.NONE;
         };
     }
 

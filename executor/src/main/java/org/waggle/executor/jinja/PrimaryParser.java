@@ -31,7 +31,7 @@ final class PrimaryParser {
         return switch (name) {
             case "true", "True" -> new Literals.Constant(true);
             case "false", "False" -> new Literals.Constant(false);
-            case "none", "None" -> new Literals.Constant(None.NONE);
+            case "none", "None" -> new Literals.Constant(NoneValue.NONE);
             default -> new Literals.Name(name);
         };
     }

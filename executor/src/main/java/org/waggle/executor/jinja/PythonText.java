@@ -38,7 +38,7 @@ final class PythonText {
                     .map(entry -> repr(entry.getKey()) + ": " + repr(entry.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
-        if (value == None.NONE) {
+        if (value == NoneValue.NONE) {
             return "None";
         }
         return value instanceof Long ? value.toString() : value instanceof Undefined ? "" : "<" + type(value) + ">";
@@ -67,7 +67,7 @@ final class PythonText {
         if (value instanceof Map) {
             return "dict";
         }
-        return value == None.NONE ? "None" : value instanceof Undefined ? "undefined" : "function";
+        return value == NoneValue.NONE ? "None" : value instanceof Undefined ? "undefined" : "function";
     }
 
     /** Returns the shortest decimal string that round-trips, like {@code repr(float)}. */

@@ -27,7 +27,10 @@ final class SequenceFilters {
                 .add(
                         "reverse",
                         (value, arguments) -> Sequences.slice(
-                                value instanceof Map ? Sequences.items(value) : value, None.NONE, None.NONE, -1L))
+                                value instanceof Map ? Sequences.items(value) : value,
+                                NoneValue.NONE,
+                                NoneValue.NONE,
+                                -1L))
                 .add("items", (value, arguments) -> pairs(value))
                 .add("dictsort", SequenceFilters::sortedItems)
                 .add("sort", SequenceFilters::sorted)
@@ -63,8 +66,10 @@ final class SequenceFilters {
 
     /** Returns the key function for a filter's {@code attribute} argument; the identity if there is none. */
     private static UnaryOperator<Object> key(Arguments arguments, int place) {
-        Object attribute = arguments.value(place, "attribute", None.NONE);
-        return attribute == None.NONE ? UnaryOperator.identity() : item -> reached(item, attribute, None.NONE);
+        Object attribute = arguments.value(place, "attribute", NoneValue.NONE);
+        return attribute == NoneValue.NONE
+                ? UnaryOperator.identity()
+                : item -> reached(item, attribute, NoneValue.NONE);
     }
 
     /**
@@ -74,7 +79,7 @@ final class SequenceFilters {
         Object value = item;
         for (String name : PythonText.str(path).split("\\.")) {
             value = Attributes.at(value, name.matches("[0-9]{1,9}") ? (Object) Long.valueOf(name) : name);
-            value = value instanceof Undefined && otherwise != None.NONE ? otherwise : value;
+            value = value instanceof Undefined && otherwise != NoneValue.NONE ? otherwise : value;
         }
         return value;
     }
@@ -85,7 +90,7 @@ final class SequenceFilters {
             Filters.Filter filter = Filters.ALL.of(arguments.text(0, "filter"));
             return mapped(value, item -> filter.apply(item, arguments.from(1)));
         }
-        Object otherwise = arguments.value(1, "default", None.NONE);
+        Object otherwise = arguments.value(1, "default", NoneValue.NONE);
         return mapped(value, item -> reached(item, attribute, otherwise));
     }
 

@@ -51,10 +51,10 @@ final class Sequences {
                 : items.get((int) index);
     }
 
-    /** Python's {@code value[from:to:step]}; each bound may be {@code None}. */
+    /** Python's {@code value[from:to:step]}; each bound may be {@code NoneValue}. */
     static Object slice(Object value, Object from, Object to, Object step) {
         List<Object> items = items(value);
-        long stride = step == None.NONE ? 1 : whole(step);
+        long stride = step == NoneValue.NONE ? 1 : whole(step);
         if (stride == 0) {
             throw TemplateFailure.of("a slice with step 0");
         }
@@ -72,7 +72,7 @@ final class Sequences {
     }
 
     private static long bound(Object given, long otherwise, int size, long stride) {
-        if (given == None.NONE) {
+        if (given == NoneValue.NONE) {
             return otherwise;
         }
         long place = whole(given);

@@ -32,8 +32,8 @@ final class StringMethods {
                 return text.endsWith(suffix) ? text.substring(0, text.length() - suffix.length()) : text;
             }),
             Map.entry("replace", StringMethods::replaced),
-            Map.entry("split", (text, arguments) -> Split.forwards(text, arguments)),
-            Map.entry("rsplit", (text, arguments) -> Split.backwards(text, arguments)),
+            Map.entry("split", (text, arguments) -> StringSplit.forwards(text, arguments)),
+            Map.entry("rsplit", (text, arguments) -> StringSplit.backwards(text, arguments)),
             Map.entry("splitlines", (text, arguments) -> lines(text, arguments.flag(0, "keepends"))),
             Map.entry("partition", (text, arguments) -> parted(text, arguments, true)),
             Map.entry("rpartition", (text, arguments) -> parted(text, arguments, false)),
@@ -96,7 +96,7 @@ final class StringMethods {
     static String replaced(String text, Arguments arguments) {
         String old = arguments.text(0, "old");
         String with = arguments.text(1, "new");
-        Object most = arguments.value(2, "count", None.NONE);
+        Object most = arguments.value(2, "count", NoneValue.NONE);
         long left = most instanceof Long limit && limit >= 0 ? limit : Long.MAX_VALUE;
         Output out = new Output(arguments.work());
         int from = 0;
@@ -117,8 +117,8 @@ final class StringMethods {
     }
 
     static String stripped(String text, Arguments arguments, boolean start, boolean end) {
-        Object characters = arguments.value(0, "chars", None.NONE);
-        IntPredicate goes = characters == None.NONE
+        Object characters = arguments.value(0, "chars", NoneValue.NONE);
+        IntPredicate goes = characters == NoneValue.NONE
                 ? PythonText::isSpace
                 : point -> arguments.text(0, "chars").indexOf(point) >= 0;
         int from = 0;

@@ -9,7 +9,7 @@ final class Tests {
     static final Named<Test> ALL = new Named<Test>("test")
             .add("defined", (value, arguments) -> !(value instanceof Undefined))
             .add("undefined", (value, arguments) -> value instanceof Undefined)
-            .add("none", (value, arguments) -> value == None.NONE)
+            .add("none", (value, arguments) -> value == NoneValue.NONE)
             .add("boolean", (value, arguments) -> value instanceof Boolean)
             .add("true", (value, arguments) -> value.equals(true))
             .add("false", (value, arguments) -> value.equals(false))

@@ -25,7 +25,7 @@ final class Truth {
         if (value instanceof Map<?, ?> map) {
             return !map.isEmpty();
         }
-        return value != None.NONE && !(value instanceof Undefined);
+        return value != NoneValue.NONE && !(value instanceof Undefined);
     }
 
     static boolean equal(Object left, Object right) {

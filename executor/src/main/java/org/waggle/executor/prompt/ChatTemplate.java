@@ -18,8 +18,8 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.jinja.Template;
 import org.waggle.executor.tokenizer.DeclaredTokens;
-import org.waggle.executor.tokenizer.Json;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.UntrustedJson;
 
 /**
  * A model's chat template, from {@code chat_template.jinja} or {@code chat_template} in {@code tokenizer_config.json},
@@ -63,7 +63,7 @@ public final class ChatTemplate {
      * @throws RunException if the template cannot be parsed
      */
     public static Optional<ChatTemplate> of(Map<String, String> files) {
-        JsonNode configured = Json.object(files, Tokenizer.CONFIG_FILE).path(KEY);
+        JsonNode configured = UntrustedJson.object(files, Tokenizer.CONFIG_FILE).path(KEY);
         Map<String, String> sources = new TreeMap<>();
         String file = files.get(FILE);
         if (file != null) {

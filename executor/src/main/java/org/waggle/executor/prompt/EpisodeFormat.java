@@ -136,7 +136,7 @@ public final class EpisodeFormat {
         // A template may end a turn with calls differently, or accept results only after one.
         boolean isCall = opening.has(PARSES_CALLS)
                 && prompts.dialect().source() == ToolDialect.Source.TEMPLATE
-                && observations.stream().map(Chats::message).anyMatch(ToolCalls::isResult);
+                && observations.stream().map(Chats::message).anyMatch(OpenAiToolCalls::isResult);
         String turn = unusedWord(known);
         ObjectNode chat = opening.objectNode();
         chat.setAll(opening);
@@ -176,9 +176,9 @@ public final class EpisodeFormat {
             ObjectNode message = Chats.message(new Observation(
                     each.role(), escape.apply(each.name()), escape.apply(each.content()), each.failed()));
             String id = messages.size() < callIds.size() ? callIds.get(messages.size()) : "";
-            if (ToolCalls.isResult(message)) {
+            if (OpenAiToolCalls.isResult(message)) {
                 // The result of a malformed call has no name, which some templates require.
-                message.putIfAbsent(ToolCalls.NAME, message.textNode(""));
+                message.putIfAbsent(OpenAiToolCalls.NAME, message.textNode(""));
             }
             messages.add(ToolInputs.IS_ID.test(id) ? message.put(ToolInputs.CALL_ID, id) : message);
         }

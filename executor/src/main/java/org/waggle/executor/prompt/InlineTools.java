@@ -21,7 +21,7 @@ import org.waggle.executor.jinja.Template;
  */
 record InlineTools(String arguments, String before, String between, String after, String result) {
     static final InlineTools HERMES = new InlineTools(
-            ToolCalls.ARGUMENTS,
+            OpenAiToolCalls.ARGUMENTS,
             "<tool_call>\n",
             "\n</tool_call>\n<tool_call>\n",
             "\n</tool_call>",
@@ -37,7 +37,7 @@ record InlineTools(String arguments, String before, String between, String after
 
     /** Returns the format in which a turn's calls are one JSON list. */
     static InlineTools listed(String before, String after) {
-        return new InlineTools(ToolCalls.ARGUMENTS, before, ", ", after, "%s");
+        return new InlineTools(OpenAiToolCalls.ARGUMENTS, before, ", ", after, "%s");
     }
 
     /** Returns a copy of the chat with only its calls as text. */
@@ -51,8 +51,8 @@ record InlineTools(String arguments, String before, String between, String after
     /** Returns a copy of the chat with its definitions, calls and results as text. */
     ObjectNode rewrite(ObjectNode chat) {
         ObjectNode rewritten = withoutDefinitions(chat);
-        if (!chat.path(ToolCalls.TOOLS).isEmpty()) {
-            append(system(rewritten.withArray(MESSAGES), ""), "\n\n", definitions(chat.path(ToolCalls.TOOLS)));
+        if (!chat.path(OpenAiToolCalls.TOOLS).isEmpty()) {
+            append(system(rewritten.withArray(MESSAGES), ""), "\n\n", definitions(chat.path(OpenAiToolCalls.TOOLS)));
         }
         return rewritten;
     }
@@ -60,8 +60,9 @@ record InlineTools(String arguments, String before, String between, String after
     /** As {@link #rewrite}, for a template that has no system role: the definitions begin the first message. */
     ObjectNode rewriteWithoutSystemRole(ObjectNode chat) {
         ObjectNode rewritten = withoutDefinitions(chat);
-        if (!chat.path(ToolCalls.TOOLS).isEmpty() && rewritten.path(MESSAGES).path(0) instanceof ObjectNode first) {
-            first.put(CONTENT, definitions(chat.path(ToolCalls.TOOLS)) + "\n\n" + content(first));
+        if (!chat.path(OpenAiToolCalls.TOOLS).isEmpty()
+                && rewritten.path(MESSAGES).path(0) instanceof ObjectNode first) {
+            first.put(CONTENT, definitions(chat.path(OpenAiToolCalls.TOOLS)) + "\n\n" + content(first));
         }
         return rewritten;
     }
@@ -75,19 +76,19 @@ record InlineTools(String arguments, String before, String between, String after
 
     private ObjectNode withoutDefinitions(ObjectNode chat) {
         ObjectNode rewritten = chat.deepCopy();
-        rewritten.remove(ToolCalls.TOOLS);
+        rewritten.remove(OpenAiToolCalls.TOOLS);
         ArrayNode messages = rewritten.putArray(MESSAGES);
         ArrayNode original = Messages.rendered(chat.path(MESSAGES));
         List<String> results = new ArrayList<>();
         for (int i = 0; i < original.size(); i++) {
             ObjectNode message = (ObjectNode) original.get(i);
-            if (ToolCalls.isResult(message)) {
+            if (OpenAiToolCalls.isResult(message)) {
                 results.add(result.formatted(content(message)));
             } else {
                 messages.add(withCalls(message));
             }
             // Consecutive results share a message, because many templates require alternating roles.
-            if (!results.isEmpty() && !ToolCalls.isResult(original.path(i + 1))) {
+            if (!results.isEmpty() && !OpenAiToolCalls.isResult(original.path(i + 1))) {
                 messages.addObject().put(ROLE, "user").put(CONTENT, String.join("\n", results));
                 results.clear();
             }
@@ -97,19 +98,21 @@ record InlineTools(String arguments, String before, String between, String after
 
     private ObjectNode withCalls(ObjectNode message) {
         List<String> calls = new ArrayList<>();
-        for (JsonNode each : message.path(ToolCalls.CALLS)) {
+        for (JsonNode each : message.path(OpenAiToolCalls.CALLS)) {
             JsonNode function = Chats.function(each);
             ObjectNode written = message.objectNode()
-                    .put(ToolCalls.NAME, function.path(ToolCalls.NAME).asText());
+                    .put(
+                            OpenAiToolCalls.NAME,
+                            function.path(OpenAiToolCalls.NAME).asText());
             written.set(
                     arguments,
-                    function.hasNonNull(ToolCalls.ARGUMENTS)
-                            ? function.get(ToolCalls.ARGUMENTS)
+                    function.hasNonNull(OpenAiToolCalls.ARGUMENTS)
+                            ? function.get(OpenAiToolCalls.ARGUMENTS)
                             : message.objectNode());
             calls.add(json(written));
         }
         if (!calls.isEmpty()) {
-            message.remove(ToolCalls.CALLS);
+            message.remove(OpenAiToolCalls.CALLS);
             append(message, "\n", before + String.join(between, calls) + after);
         }
         return message;

@@ -35,7 +35,7 @@ final class Messages {
                 throw RunException.input(
                         "Invalid weight of message %d: %s (must be 0 or 1)", i + 1, message.get(WEIGHT));
             }
-            ToolCalls.validate(message, i + 1);
+            OpenAiToolCalls.validate(message, i + 1);
         }
     }
 

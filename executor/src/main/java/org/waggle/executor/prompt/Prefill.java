@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Function;
 import org.waggle.common.data.Chat;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.tokenizer.Json;
+import org.waggle.executor.tokenizer.UntrustedJson;
 
 /** A final assistant message that the model continues, as with transformers' {@code continue_final_message}. */
 public final class Prefill {
@@ -16,7 +16,7 @@ public final class Prefill {
 
     /** Whether a conversation ends in a prefill. */
     public static boolean isIn(Chat chat) {
-        return chat.json().contains(KEY) && isIn(Json.tree(chat.json(), "chat"));
+        return chat.json().contains(KEY) && isIn(UntrustedJson.tree(chat.json(), "chat"));
     }
 
     static boolean isIn(JsonNode chat) {

@@ -23,19 +23,16 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.executor.tokenizer.EncodedTexts;
 import org.waggle.executor.tokenizer.EncoderFormat;
-import org.waggle.executor.tokenizer.Json;
 import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Passage;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.UntrustedJson;
 
 /** Formats and tokenizes problems for a model. Every prompt is built here. */
 public final class Prompts {
-    /**
-     * The fixed date given to chat templates, so that training and evaluation do not depend on when and where they run.
-     * It is the fallback date of Llama 3.2's template.
-     */
+    /** The date given to chat templates, fixed for reproducibility. It is the fallback of Llama 3.2's template. */
     public static final Clock DAY = Clock.fixed(Instant.parse("2024-07-26T00:00:00Z"), ZoneOffset.UTC);
 
     /** Key in {@link Problem#extra} for the completion's messages as JSON, if they hold more than text. */
@@ -80,7 +77,7 @@ public final class Prompts {
         this.settings = recipe instanceof PromptRecipe.Chat chat ? Optional.of(chat) : Optional.empty();
         settings.ifPresent(chat -> {
             template();
-            chat.variables().forEach((name, json) -> variables.put(name, Json.tree(json, "variable " + name)));
+            chat.variables().forEach((name, json) -> variables.put(name, UntrustedJson.tree(json, "variable " + name)));
         });
     }
 
@@ -117,7 +114,7 @@ public final class Prompts {
     }
 
     private boolean asksForDay(ObjectNode chat) {
-        AskedClock asked = new AskedClock(clock);
+        RecordingClock asked = new RecordingClock(clock);
         template().text(withTools(chat), asked);
         return asked.isAsked();
     }
@@ -281,10 +278,7 @@ public final class Prompts {
                 .toList();
     }
 
-    /**
-     * Returns a completion as messages. Prefers the stored ones if they end with this text, as they may hold reasoning
-     * or tool calls.
-     */
+    /** Returns the stored messages, with any reasoning or tool calls, if they end with this text; else a new one. */
     private static ArrayNode completion(Problem problem, String text) {
         ArrayNode stored = stored(problem, REPLY);
         JsonNode last = stored.path(stored.size() - 1);
@@ -369,7 +363,7 @@ public final class Prompts {
     private ObjectNode chat(Problem problem, ArrayNode completion) {
         ObjectNode chat = problem.chat().isEmpty() ? asked(problem.prompt()) : parsed(problem.chat());
         withSettings(chat).withArray(MESSAGES).addAll(completion);
-        return usesTranscript() ? chat : ToolCalls.normalize(chat, this::render);
+        return usesTranscript() ? chat : OpenAiToolCalls.normalize(chat, this::render);
     }
 
     /** Adds the recipe's system message and template variables to a chat that lacks them, in place. */
@@ -392,7 +386,7 @@ public final class Prompts {
     }
 
     private static ObjectNode parsed(Chat chat) {
-        if (Json.tree(chat.json(), "chat") instanceof ObjectNode object
+        if (UntrustedJson.tree(chat.json(), "chat") instanceof ObjectNode object
                 && object.path(MESSAGES).isArray()) {
             return object;
         }

@@ -57,8 +57,8 @@ final class TemplateProbe {
      */
     static List<String> omittedContext(ObjectNode chat, Function<ObjectNode, String> render) {
         TemplateProbe probe = new TemplateProbe(chat);
-        if (Chats.function(probe.chat.path(ToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
-            tool.put(ToolCalls.NAME, probe.marker("the tool definitions (%s)".formatted(REMEDY)));
+        if (Chats.function(probe.chat.path(OpenAiToolCalls.TOOLS).path(0)) instanceof ObjectNode tool) {
+            tool.put(OpenAiToolCalls.NAME, probe.marker("the tool definitions (%s)".formatted(REMEDY)));
         }
         if (probe.messages.path(probe.messages.size() - 1) instanceof ObjectNode last
                 && !last.path(REASONING).asText().isBlank()) {
@@ -71,7 +71,8 @@ final class TemplateProbe {
                 ((ObjectNode) message)
                         .put(CONTENT, content + probe.marker("a system message (move it into a user message)"));
             }
-            if (message.has(ToolCalls.CALLS) && !message.path(CONTENT).asText().isBlank()) {
+            if (message.has(OpenAiToolCalls.CALLS)
+                    && !message.path(CONTENT).asText().isBlank()) {
                 ((ObjectNode) message)
                         .put(CONTENT, probe.marker("the text beside a tool call (prompts.tool-format keeps it)"));
             }
@@ -80,18 +81,18 @@ final class TemplateProbe {
     }
 
     private void markTools(ObjectNode message, int number) {
-        for (JsonNode call : message.path(ToolCalls.CALLS)) {
+        for (JsonNode call : message.path(OpenAiToolCalls.CALLS)) {
             ObjectNode function = (ObjectNode) Chats.function(call);
             String part = "the tool call of message " + number;
-            function.put(ToolCalls.NAME, marker(part));
+            function.put(OpenAiToolCalls.NAME, marker(part));
             ObjectNode arguments = message.objectNode().put("value", marker(part));
             function.set(
-                    ToolCalls.ARGUMENTS,
-                    function.path(ToolCalls.ARGUMENTS).isTextual()
+                    OpenAiToolCalls.ARGUMENTS,
+                    function.path(OpenAiToolCalls.ARGUMENTS).isTextual()
                             ? message.textNode(arguments.toString())
                             : arguments);
         }
-        if (ToolCalls.isResult(message)) {
+        if (OpenAiToolCalls.isResult(message)) {
             message.put(CONTENT, marker("the tool result of message " + number));
         }
     }

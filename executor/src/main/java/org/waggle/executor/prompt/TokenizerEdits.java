@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.executor.tokenizer.DeclaredTokens;
-import org.waggle.executor.tokenizer.Json;
 import org.waggle.executor.tokenizer.Tokenizer;
+import org.waggle.executor.tokenizer.UntrustedJson;
 
 /**
  * Replaces a model's special tokens or chat template in its files, as TRL's trainers do. Checkpoints inherit the files.
@@ -81,7 +81,7 @@ public final class TokenizerEdits {
     }
 
     private static void edit(Map<String, String> files, String name, Consumer<ObjectNode> change) {
-        ObjectNode json = Json.object(files, name);
+        ObjectNode json = UntrustedJson.object(files, name);
         change.accept(json);
         files.put(name, json.toPrettyString() + "\n");
     }

@@ -71,7 +71,7 @@ final class ToolInputs {
     static ObjectNode asToolResponses(ObjectNode chat) {
         ObjectNode copy = chat.deepCopy();
         for (JsonNode message : copy.path(Chats.MESSAGES)) {
-            if (ToolCalls.isResult(message)) {
+            if (OpenAiToolCalls.isResult(message)) {
                 ((ObjectNode) message).put(Chats.ROLE, "tool_response");
             }
         }
@@ -85,7 +85,7 @@ final class ToolInputs {
         int results = 0;
         for (JsonNode message : copy.path(Chats.MESSAGES)) {
             int number = results;
-            for (JsonNode call : message.path(ToolCalls.CALLS)) {
+            for (JsonNode call : message.path(OpenAiToolCalls.CALLS)) {
                 String given = call.path("id").asText("");
                 renamed.put(given, valid(given, number++));
                 if (call instanceof ObjectNode object) {
@@ -93,7 +93,7 @@ final class ToolInputs {
                 }
             }
             renamed.remove("");
-            if (ToolCalls.isResult(message)) {
+            if (OpenAiToolCalls.isResult(message)) {
                 String given = message.path(CALL_ID).asText("");
                 ((ObjectNode) message).put(CALL_ID, renamed.getOrDefault(given, valid(given, results++)));
             }

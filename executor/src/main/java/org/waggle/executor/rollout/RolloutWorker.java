@@ -81,7 +81,7 @@ public record RolloutWorker(
     private Sampler.Request request(ModelSpec model, Prompts prompts, Problem problem, RolloutRequest wanted) {
         return new Sampler.Request(
                 problem,
-                new PromptRoom(model, sampler.settings()).tokens(prompts, problem),
+                new ContextLengthCheck(model, sampler.settings()).tokens(prompts, problem),
                 wanted.firstSample(),
                 wanted.samples(),
                 wanted.group().under(drawSeed),

@@ -35,9 +35,9 @@ public record ChannelWorker(
         implements Serializable {
     private static final int SHOWN = 40;
 
-    /** Applies the rule of {@link WhereAnswered}. */
+    /** Applies the rule of {@link GroundTruthOnly}. */
     public ChannelWorker {
-        rewards = WhereAnswered.wrap(rewards);
+        rewards = GroundTruthOnly.wrap(rewards);
     }
 
     /** Creates a worker that stops the run if a channel fails. */
@@ -58,7 +58,7 @@ public record ChannelWorker(
     }
 
     /** Scores a group with one channel. A failed episode counts as a failure of the reward, which never sees it. */
-    Judged judge(String name, Reward reward, Group group) {
+    ChannelScores judge(String name, Reward reward, Group group) {
         SortedMap<Integer, String> failures = new TreeMap<>();
         List<Integer> order = new ArrayList<>();
         for (int place = 0; place < group.size(); place++) {
@@ -76,7 +76,7 @@ public record ChannelWorker(
         Scores scores = Scores.of();
         List<Integer> failed = List.copyOf(failures.keySet());
         if (!order.isEmpty()) {
-            Judged intact = judgeAll(
+            ChannelScores intact = judgeAll(
                     name,
                     reward,
                     group.with(order.stream().map(group.completions()::get).toList()));
@@ -87,10 +87,10 @@ public record ChannelWorker(
         scores = scores.followedBy(Scores.of(
                         failed.stream().mapToDouble(place -> Double.NaN).toArray()))
                 .at(IntStream.range(0, group.size()).map(order::indexOf).toArray());
-        return new Judged(group, new TreeMap<>(Map.of(name, scores)), failures);
+        return new ChannelScores(group, new TreeMap<>(Map.of(name, scores)), failures);
     }
 
-    private Judged judgeAll(String name, Reward reward, Group group) {
+    private ChannelScores judgeAll(String name, Reward reward, Group group) {
         SortedMap<Integer, String> failures = new TreeMap<>();
         StepContext own = context(group, context.seed().at("reward").at(name));
         Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);
@@ -102,7 +102,7 @@ public record ChannelWorker(
                 missing(channel.told(RunException.input("%s", why), one), one, place, failures);
             }
         }
-        return new Judged(group, new TreeMap<>(Map.of(name, scores)), failures);
+        return new ChannelScores(group, new TreeMap<>(Map.of(name, scores)), failures);
     }
 
     /**

@@ -34,12 +34,12 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
         return ScoringQueue.score(groups, group -> read, this::measure);
     }
 
-    private Measured measure(Judged judged) {
+    private Measured measure(ChannelScores judged) {
         Group group = judged.group();
         int[] places = judged.places();
         ScoredGroup marked = judged.marked();
         SortedMap<String, Double> metrics =
-                places.length == 0 ? new TreeMap<>() : measure(group, Judged.zeroFilled(marked.at(places)));
+                places.length == 0 ? new TreeMap<>() : measure(group, ChannelScores.zeroFilled(marked.at(places)));
         LoggedMetrics.of(marked.group()).means().forEach((name, mean) -> metrics.putIfAbsent(name, mean));
         return new Measured(group.id(), metrics, judged.failed());
     }

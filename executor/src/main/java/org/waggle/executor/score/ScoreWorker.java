@@ -78,13 +78,13 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return score(List.of(group)).get(0);
     }
 
-    private ScoredGroup compose(Judged judged) {
+    private ScoredGroup compose(ChannelScores judged) {
         ScoredGroup marked = judged.marked();
         int[] places = judged.places();
         if (places.length == 0) {
             return marked;
         }
-        ScoredGroup intact = Judged.zeroFilled(marked.at(places));
+        ScoredGroup intact = ChannelScores.zeroFilled(marked.at(places));
         double[] composed = composed(intact);
         List<Completion> completions = new ArrayList<>(marked.group().completions());
         for (int i = 0; i < places.length; i++) {

@@ -31,28 +31,30 @@ final class ScoringQueue implements AutoCloseable {
      * @param channels returns the channels of a group
      * @param finish makes the result of a group; called in order, on the caller's thread
      */
-    static <R> List<R> score(List<Group> groups, Function<Group, ChannelWorker> channels, Function<Judged, R> finish) {
+    static <R> List<R> score(
+            List<Group> groups, Function<Group, ChannelWorker> channels, Function<ChannelScores, R> finish) {
         try (ScoringQueue queue = new ScoringQueue()) {
-            List<Supplier<Judged>> pending = groups.stream()
+            List<Supplier<ChannelScores>> pending = groups.stream()
                     .map(group -> queue.add(channels.apply(group), group))
                     .toList();
             return pending.stream().map(Supplier::get).map(finish).toList();
         }
     }
 
-    private Supplier<Judged> add(ChannelWorker worker, Group group) {
-        List<Supplier<Judged>> calls = new ArrayList<>();
+    private Supplier<ChannelScores> add(ChannelWorker worker, Group group) {
+        List<Supplier<ChannelScores>> calls = new ArrayList<>();
         worker.rewards()
                 .forEach((name, reward) -> calls.add(schedule(reward, () -> worker.judge(name, reward, group))));
-        return () -> Judged.merge(group, calls.stream().map(Supplier::get).toList());
+        return () ->
+                ChannelScores.merge(group, calls.stream().map(Supplier::get).toList());
     }
 
-    private Supplier<Judged> schedule(Reward reward, Supplier<Judged> call) {
+    private Supplier<ChannelScores> schedule(Reward reward, Supplier<ChannelScores> call) {
         int threads = reward.concurrentGroups();
         if (threads <= 1) {
             return call;
         }
-        Future<Judged> started = pools.computeIfAbsent(reward, any -> Background.pool("waggle-score", threads))
+        Future<ChannelScores> started = pools.computeIfAbsent(reward, any -> Background.pool("waggle-score", threads))
                 .submit(HOST.onCallersDevice(call::get));
         return () -> Background.await(started);
     }

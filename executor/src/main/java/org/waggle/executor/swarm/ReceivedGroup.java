@@ -19,7 +19,7 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.Prompts;
-import org.waggle.executor.rollout.PromptRoom;
+import org.waggle.executor.rollout.ContextLengthCheck;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**
@@ -51,7 +51,7 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
 
     private int[] prompt(Prompts prompts, SharedGroup shared) throws RejectedException {
         try {
-            return new PromptRoom(model, settings).tokens(prompts, shared.problem());
+            return new ContextLengthCheck(model, settings).tokens(prompts, shared.problem());
         } catch (RunException e) {
             throw new RejectedException(Rejection.PROMPT, String.valueOf(e.getMessage()));
         }
@@ -100,9 +100,9 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
 
     private static Map<String, String> origin(SharedGroup group, SharedCompletion shared) {
         Map<String, String> origin = new TreeMap<>();
-        origin.put(External.SENDER, group.sender());
-        origin.put(External.ROUND, String.valueOf(group.round()));
-        shared.logp().ifPresent(logp -> origin.put(External.LOGP, String.valueOf(logp)));
+        origin.put(OffPolicyCorrection.SENDER, group.sender());
+        origin.put(OffPolicyCorrection.ROUND, String.valueOf(group.round()));
+        shared.logp().ifPresent(logp -> origin.put(OffPolicyCorrection.LOGP, String.valueOf(logp)));
         return origin;
     }
 }

@@ -33,9 +33,9 @@ public record Dataset(
 
         @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
 
-        @Default("drop") @Doc(RowTask.TOO_LONG) Unfit tooLong,
+        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
 
-        @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
+        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
 
         @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
         @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
@@ -59,8 +59,8 @@ public record Dataset(
             Map<String, String> extract,
             HeldOut heldOut,
             int maxTokens,
-            Unfit tooLong,
-            Unfit invalid) {
+            BadRowAction tooLong,
+            BadRowAction invalid) {
         this(path, format, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
     }
 
@@ -72,8 +72,8 @@ public record Dataset(
             Map<String, String> extract,
             HeldOut heldOut,
             int maxTokens,
-            Unfit tooLong,
-            Unfit invalid,
+            BadRowAction tooLong,
+            BadRowAction invalid,
             Decontamination decontaminate) {
         this(
                 path,

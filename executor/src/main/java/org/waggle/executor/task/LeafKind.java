@@ -18,7 +18,7 @@ enum LeafKind {
     }
 
     /** Returns the leaf for a digit from 0 to {@link #count} - 1. Different digits give different texts. */
-    Expression leaf(int digit, int least) {
+    ArithmeticExpression leaf(int digit, int least) {
         int numbers = LARGEST + 1 - least;
         int number = least + digit % numbers;
         int denominator = 1 + digit / numbers;
@@ -27,11 +27,12 @@ enum LeafKind {
             case SQUARE -> power(number, 2, number + "^2");
             case CUBE -> power(number, 3, number + "^3");
             case FRACTION ->
-                new Expression(number + "/" + denominator, true, Optional.of(Rational.of(number, denominator)));
+                new ArithmeticExpression(
+                        number + "/" + denominator, true, Optional.of(Rational.of(number, denominator)));
         };
     }
 
-    private static Expression power(int number, int exponent, String text) {
-        return new Expression(text, false, Optional.of(Rational.of((long) Math.pow(number, exponent), 1)));
+    private static ArithmeticExpression power(int number, int exponent, String text) {
+        return new ArithmeticExpression(text, false, Optional.of(Rational.of((long) Math.pow(number, exponent), 1)));
     }
 }

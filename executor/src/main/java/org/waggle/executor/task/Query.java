@@ -25,9 +25,9 @@ public record Query(
 
         @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
 
-        @Default("drop") @Doc(RowTask.TOO_LONG) Unfit tooLong,
+        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
 
-        @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
+        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
         @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate)
         implements RowTask {
     /** Validates the settings. */
@@ -44,8 +44,8 @@ public record Query(
             Map<String, String> columns,
             Map<String, String> extract,
             int maxTokens,
-            Unfit tooLong,
-            Unfit invalid) {
+            BadRowAction tooLong,
+            BadRowAction invalid) {
         this(sql, columns, extract, maxTokens, tooLong, invalid, Truncation.NONE);
     }
 

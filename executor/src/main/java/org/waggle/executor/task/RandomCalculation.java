@@ -70,11 +70,11 @@ public record RandomCalculation(
     }
 
     private Problem problem(long number) {
-        Expressions expressions = new Expressions(operations);
+        ArithmeticExpressions expressions = new ArithmeticExpressions(operations);
         Permutation shuffle = new Permutation(expressions.count(), KEY);
         BigInteger block = BigInteger.valueOf(number).multiply(BigInteger.valueOf(blockLength(operations)));
         for (int place = 0; place < blockLength(operations); place++) {
-            Expression expression = expressions.at(shuffle.place(block.add(BigInteger.valueOf(place))));
+            ArithmeticExpression expression = expressions.at(shuffle.place(block.add(BigInteger.valueOf(place))));
             Optional<Rational> value = expression.value();
             if (value.isPresent()) {
                 String text = expression.text();
@@ -97,7 +97,7 @@ public record RandomCalculation(
     }
 
     private static long problems(int operations) {
-        return new Expressions(operations)
+        return new ArithmeticExpressions(operations)
                 .count()
                 .divide(BigInteger.valueOf(blockLength(operations)))
                 .min(MOST_PROBLEMS)

@@ -167,10 +167,10 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns the action for examples that are too long. */
-    Unfit tooLong();
+    BadRowAction tooLong();
 
     /** Returns the action for invalid rows. */
-    Unfit invalid();
+    BadRowAction invalid();
 
     /** Returns the rule for dropping training problems that leak held-out prompts. */
     default Decontamination decontaminate() {

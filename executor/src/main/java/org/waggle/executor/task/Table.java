@@ -29,9 +29,9 @@ public record Table(
 
         @Default("1024") @Doc(RowTask.MAX_TOKENS) int maxTokens,
 
-        @Default("drop") @Doc(RowTask.TOO_LONG) Unfit tooLong,
+        @Default("drop") @Doc(RowTask.TOO_LONG) BadRowAction tooLong,
 
-        @Default("refuse") @Doc(RowTask.INVALID) Unfit invalid,
+        @Default("refuse") @Doc(RowTask.INVALID) BadRowAction invalid,
 
         @Later @Default("none") @Doc(RowTask.DECONTAMINATE) Decontamination decontaminate,
         @Later @Default("none") @Doc(RowTask.TRUNCATE) Truncation truncate,
@@ -60,8 +60,8 @@ public record Table(
             Map<String, String> extract,
             HeldOut heldOut,
             int maxTokens,
-            Unfit tooLong,
-            Unfit invalid) {
+            BadRowAction tooLong,
+            BadRowAction invalid) {
         this(name, sql, columns, extract, heldOut, maxTokens, tooLong, invalid, new Decontamination.None());
     }
 
@@ -73,8 +73,8 @@ public record Table(
             Map<String, String> extract,
             HeldOut heldOut,
             int maxTokens,
-            Unfit tooLong,
-            Unfit invalid,
+            BadRowAction tooLong,
+            BadRowAction invalid,
             Decontamination decontaminate) {
         this(
                 name,

@@ -44,17 +44,17 @@ public record DeclaredTokens(
 
     /** Reads the declarations from a model's file contents, keyed by file name. */
     public static DeclaredTokens of(Map<String, String> files) {
-        ObjectNode config = Json.object(files, Tokenizer.CONFIG_FILE);
+        ObjectNode config = UntrustedJson.object(files, Tokenizer.CONFIG_FILE);
         boolean isOld = !config.path(DECODER).isObject();
         if (isOld) {
-            config.setAll(Json.object(files, MAP_FILE));
+            config.setAll(UntrustedJson.object(files, MAP_FILE));
         }
-        ObjectNode ids = isOld ? Json.object(files, ADDED_FILE) : JsonNodeFactory.instance.objectNode();
+        ObjectNode ids = isOld ? UntrustedJson.object(files, ADDED_FILE) : JsonNodeFactory.instance.objectNode();
         return new DeclaredTokens(
                 named(config),
                 settled(config.path(DECODER)),
                 further(ids, special(config)),
-                Surrounding.isLlama(config));
+                BoundaryTokens.isLlama(config));
     }
 
     /** Returns the text of a token declared as a string or as an object with settings. */

@@ -22,7 +22,7 @@ public final class EncoderFormat {
     private final boolean hasTypes;
 
     private EncoderFormat(Map<String, String> files, EncoderInput input, int limit) {
-        JsonNode config = Json.object(files, Tokenizer.CONFIG_FILE);
+        JsonNode config = UntrustedJson.object(files, Tokenizer.CONFIG_FILE);
         this.input = input;
         this.limit = limit;
         this.side = config.path("truncation_side").asText().equals("left") ? Side.LEFT : Side.RIGHT;
@@ -36,7 +36,7 @@ public final class EncoderFormat {
 
     /** Returns one that truncates to the context length, or to the tokenizer's {@code model_max_length} if lower. */
     public static EncoderFormat truncating(Map<String, String> files, EncoderInput input, int contextLength) {
-        double declared = Json.object(files, Tokenizer.CONFIG_FILE)
+        double declared = UntrustedJson.object(files, Tokenizer.CONFIG_FILE)
                 .path("model_max_length")
                 .asDouble(0);
         return new EncoderFormat(files, input, declared >= 1 ? (int) Math.min(declared, contextLength) : contextLength);

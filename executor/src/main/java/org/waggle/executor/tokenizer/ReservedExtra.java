@@ -67,7 +67,7 @@ public final class ReservedExtra {
 
     /** Returns the JSON value of a key, or a missing node. */
     public static JsonNode json(Problem problem, String key) {
-        return Json.tree(problem.extra().getOrDefault(key, ""), key);
+        return UntrustedJson.tree(problem.extra().getOrDefault(key, ""), key);
     }
 
     /** Returns the problem with a value for a key. */

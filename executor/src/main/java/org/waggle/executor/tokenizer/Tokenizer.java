@@ -55,7 +55,7 @@ public final class Tokenizer implements AutoCloseable {
 
     private final HuggingFaceTokenizer tokenizer;
     private final Cleaner.Cleanable memory;
-    private final Optional<Surrounding> surrounding;
+    private final Optional<BoundaryTokens> surrounding;
     private final OptionalInt endOfSequence;
     private final Set<Integer> ends;
     private final OptionalInt padding;
@@ -64,7 +64,7 @@ public final class Tokenizer implements AutoCloseable {
 
     private Tokenizer(
             HuggingFaceTokenizer tokenizer,
-            Optional<Surrounding> surrounding,
+            Optional<BoundaryTokens> surrounding,
             Function<String, OptionalInt> special,
             Set<Integer> ends,
             ControlTokens controlTokens) {
@@ -100,11 +100,11 @@ public final class Tokenizer implements AutoCloseable {
      */
     public static Tokenizer of(Map<String, String> files) {
         String text = files.getOrDefault(RULES_FILE, "");
-        JsonNode rules = Json.tree(text, RULES_FILE);
-        Patterns.check(rules);
+        JsonNode rules = UntrustedJson.tree(text, RULES_FILE);
+        TokenizerJsonCheck.check(rules);
         DeclaredTokens declared = DeclaredTokens.of(files);
         List<ObjectNode> missing = declared.missingFrom(rules.path(ADDED));
-        TokenIds ids = new TokenIds(rules, missing, size(Json.object(files, MODEL_FILE)));
+        TokenIds ids = new TokenIds(rules, missing, size(UntrustedJson.object(files, MODEL_FILE)));
         Function<String, OptionalInt> special =
                 name -> ids.known(declared.named().getOrDefault(name, ""));
         OptionalInt end = special.apply("eos_token");
@@ -112,9 +112,11 @@ public final class Tokenizer implements AutoCloseable {
                 missing.isEmpty() || !(rules instanceof ObjectNode object) ? text : with(missing, ids, object);
         return new Tokenizer(
                 load(complete),
-                Surrounding.of(Json.object(files, CONFIG_FILE), special),
+                BoundaryTokens.of(UntrustedJson.object(files, CONFIG_FILE), special),
                 special,
-                ends(end, Json.object(files, files.containsKey(GENERATION_FILE) ? GENERATION_FILE : MODEL_FILE)),
+                ends(
+                        end,
+                        UntrustedJson.object(files, files.containsKey(GENERATION_FILE) ? GENERATION_FILE : MODEL_FILE)),
                 ControlTokens.of(rules.path(ADDED)));
     }
 
@@ -123,7 +125,7 @@ public final class Tokenizer implements AutoCloseable {
         Map<String, String> named = DeclaredTokens.of(files).named();
         Map<String, String> all = new TreeMap<>(files);
         if (named.getOrDefault("pad_token", "").isEmpty()) {
-            ObjectNode config = Json.object(files, CONFIG_FILE).deepCopy();
+            ObjectNode config = UntrustedJson.object(files, CONFIG_FILE).deepCopy();
             all.put(CONFIG_FILE, config.put("pad_token", named.get("eos_token")).toPrettyString() + "\n");
         }
         return all;

@@ -39,8 +39,9 @@ enum TokenizerClass {
     /** Returns the class that a model's files name, else that of its model type; empty for any other class. */
     static Optional<TokenizerClass> of(Map<String, String> files) {
         String name = declared(files);
-        String type =
-                Json.object(files, Tokenizer.MODEL_FILE).path("model_type").asText();
+        String type = UntrustedJson.object(files, Tokenizer.MODEL_FILE)
+                .path("model_type")
+                .asText();
         return Stream.of(values())
                 .filter(known -> name.isEmpty() ? known.modelType.equals(type) : known.className.equals(name))
                 .findFirst();
@@ -48,7 +49,7 @@ enum TokenizerClass {
 
     /** Whether transformers passes token type ids to the model. Otherwise all tokens have type 0. */
     static boolean returnsTypeIds(Map<String, String> files) {
-        JsonNode inputs = Json.object(files, Tokenizer.CONFIG_FILE).path("model_input_names");
+        JsonNode inputs = UntrustedJson.object(files, Tokenizer.CONFIG_FILE).path("model_input_names");
         return inputs.isArray()
                 ? inputs.toString().contains("\"token_type_ids\"")
                 : !WITHOUT_TYPE_IDS.contains(
@@ -56,8 +57,9 @@ enum TokenizerClass {
     }
 
     private static String declared(Map<String, String> files) {
-        String ofModel = Json.object(files, Tokenizer.MODEL_FILE).path(KEY).asText("");
-        return Json.object(files, Tokenizer.CONFIG_FILE)
+        String ofModel =
+                UntrustedJson.object(files, Tokenizer.MODEL_FILE).path(KEY).asText("");
+        return UntrustedJson.object(files, Tokenizer.CONFIG_FILE)
                 .path(KEY)
                 .asText(ofModel)
                 .replaceFirst("Fast$", "");

@@ -66,12 +66,12 @@ public final class TokenizerFiles {
     private static boolean isSelfContained(TokenizerClass type, Map<String, String> files) {
         return type == TokenizerClass.GPT2
                 && files.containsKey(Tokenizer.RULES_FILE)
-                && Json.object(files, Tokenizer.CONFIG_FILE).has(TokenizerClass.KEY)
+                && UntrustedJson.object(files, Tokenizer.CONFIG_FILE).has(TokenizerClass.KEY)
                 && DeclaredTokens.of(files).named().containsKey("eos_token");
     }
 
     private static Optional<String> configWithDefaults(TokenizerClass type, Map<String, String> files) {
-        ObjectNode config = Json.object(files, Tokenizer.CONFIG_FILE);
+        ObjectNode config = UntrustedJson.object(files, Tokenizer.CONFIG_FILE);
         Map<String, String> missing = new TreeMap<>(type.specialTokens());
         missing.put(TokenizerClass.KEY, type.className());
         missing.keySet().removeAll(DeclaredTokens.of(files).named().keySet());

@@ -30,7 +30,7 @@ final class VocabularyFiles {
     VocabularyFiles(TokenizerClass type, Map<String, String> files) {
         this.type = type;
         this.files = files;
-        this.config = Json.object(files, Tokenizer.CONFIG_FILE);
+        this.config = UntrustedJson.object(files, Tokenizer.CONFIG_FILE);
         this.special = DeclaredTokens.of(files).named();
     }
 
@@ -61,7 +61,7 @@ final class VocabularyFiles {
 
     /** Where the two files disagree, such as on casing, transformers follows {@code tokenizer_config.json}. */
     private Optional<ObjectNode> reconfigured(String stage, ObjectNode settings) {
-        ObjectNode rules = Json.object(files, Tokenizer.RULES_FILE);
+        ObjectNode rules = UntrustedJson.object(files, Tokenizer.RULES_FILE);
         if (rules.path(stage) instanceof ObjectNode stored
                 && stored.path("type").equals(settings.path("type"))) {
             ObjectNode wanted = stored.deepCopy().setAll(settings);
@@ -92,7 +92,7 @@ final class VocabularyFiles {
         if (!files.containsKey(VOCABULARY) || !files.containsKey(MERGES)) {
             return Optional.empty();
         }
-        ObjectNode vocabulary = Json.object(files, VOCABULARY);
+        ObjectNode vocabulary = UntrustedJson.object(files, VOCABULARY);
         ObjectNode model = stage("BPE").set("vocab", vocabulary);
         ArrayNode merges = model.putArray("merges");
         lines(MERGES).stream()

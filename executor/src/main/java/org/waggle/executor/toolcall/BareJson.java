@@ -64,10 +64,10 @@ public record BareJson() implements CallSyntax {
         String head = opening.group();
         String name =
                 head.substring(head.indexOf('>') + 1, head.lastIndexOf('.')).strip();
-        Literals literals = new Literals(text, opening.end());
+        LiteralReader literals = new LiteralReader(text, opening.end());
         try {
             return CallBlock.of(name, literals.keywords().toString(), literals.position());
-        } catch (Literals.Invalid e) {
+        } catch (LiteralReader.Invalid e) {
             return CallBlock.malformed("the tool call must be NAME.call(key=value, ...)", text.length());
         }
     }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** How a model family writes tool calls. */
 public sealed interface CallSyntax
-        permits TaggedJson, XmlCalls, MistralCalls, MarkedJson, PythonCalls, GemmaCalls, BareJson {
+        permits TaggedJson, XmlCalls, MistralCalls, MarkedJson, PythonicCalls, GemmaCalls, BareJson {
     /** Returns every syntax. Where two can read the same call, the stricter one comes first. */
     static List<CallSyntax> all() {
         return List.of(
@@ -15,7 +15,7 @@ public sealed interface CallSyntax
                 new XmlCalls(),
                 new MistralCalls(),
                 new MarkedJson(),
-                new PythonCalls(),
+                new PythonicCalls(),
                 new GemmaCalls(),
                 new BareJson());
     }

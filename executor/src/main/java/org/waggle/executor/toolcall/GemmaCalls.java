@@ -17,14 +17,14 @@ record GemmaCalls() implements CallSyntax {
 
     @Override
     public CallBlock read(String text, MatchResult opening) {
-        Literals literals = new Literals(text, opening.end());
+        LiteralReader literals = new LiteralReader(text, opening.end());
         try {
             literals.expect("call:");
             String name = literals.name();
             String arguments = literals.dictionary().toString();
             literals.expect(CLOSE);
             return CallBlock.of(name, arguments, literals.position());
-        } catch (Literals.Invalid e) {
+        } catch (LiteralReader.Invalid e) {
             return CallBlock.malformed("the tool call must be call:NAME{key:value,...}", literals.after(CLOSE));
         }
     }

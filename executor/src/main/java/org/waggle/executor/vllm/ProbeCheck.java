@@ -13,7 +13,7 @@ import org.waggle.common.recipe.AdapterRecipe;
  * Decides whether one server holds the published weights. An update can be smaller than any fixed tolerance, so a
  * server also fails if it repeats an earlier result while the trainer's has moved away from it.
  *
- * @param tolerance largest accepted {@link Probe#distance}
+ * @param tolerance largest accepted {@link VersionProbe#distance}
  * @param adapts whether the next accepted result, which shows the server's rounding error, tightens the tolerance
  * @param earlier the first result, to which a restart returns, and the latest different one
  */
@@ -37,7 +37,7 @@ record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implem
     }
 
     /** Returns why a server's log-probabilities are not those of the probe's version, if they are not. */
-    Optional<String> mismatch(Probe probe, float[] served) {
+    Optional<String> mismatch(VersionProbe probe, float[] served) {
         double distance = probe.distance(served);
         if (repeated(served).anyMatch(old -> distance > STALE_MARGIN * old.distance() + SMALLEST_CHANGE)) {
             return Optional.of("it returns the log-probabilities of an earlier version for the probe sequence");
@@ -52,7 +52,7 @@ record ProbeCheck(double tolerance, boolean adapts, List<Result> earlier) implem
     }
 
     /** Returns the check for later probes, once this result is accepted. */
-    ProbeCheck after(Probe probe, float[] served) {
+    ProbeCheck after(VersionProbe probe, float[] served) {
         if (repeated(served).findAny().isPresent()) {
             return this;
         }

@@ -10,5 +10,5 @@ import java.io.Serializable;
  * @param probe the trainer's log-probabilities under these weights
  * @param needsProcessedLogprobs whether the sampling settings alter the model's distribution
  */
-public record Publication(long version, String name, Probe probe, boolean needsProcessedLogprobs)
+public record Publication(long version, String name, VersionProbe probe, boolean needsProcessedLogprobs)
         implements Serializable {}

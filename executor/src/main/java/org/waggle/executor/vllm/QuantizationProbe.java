@@ -23,7 +23,7 @@ import org.waggle.executor.policy.OpenPolicy;
  * @param quantized as the trainer holds the base
  * @param original as its files have it
  */
-public record QuantizationProbe(Probe quantized, Probe original) implements Serializable {
+public record QuantizationProbe(VersionProbe quantized, VersionProbe original) implements Serializable {
     /** Keeps rounding alone from deciding. */
     private static final double MARGIN = 2;
 
@@ -32,7 +32,7 @@ public record QuantizationProbe(Probe quantized, Probe original) implements Seri
      *
      * @return nothing if the files are themselves quantized, or would have to be read into memory
      */
-    public static Optional<Probe> ofOriginal(
+    public static Optional<VersionProbe> ofOriginal(
             ModelSpec spec, InitialWeights base, ComputeSettings settings, int[] prompt) {
         Model original = QuantizedModels.of(new Model(spec, base, base), Quantization.NONE);
         Set<Long> mapped = original.base().regions().keySet();
@@ -53,7 +53,7 @@ public record QuantizationProbe(Probe quantized, Probe original) implements Seri
                 settings.decodingWeights(),
                 Offload.BASE);
         try (OpenPolicy open = OpenPolicy.frozen(original.spec(), streamed, new FrozenWeights(original.base()))) {
-            return Optional.of(Probe.of(open.policy(), prompt));
+            return Optional.of(VersionProbe.of(open.policy(), prompt));
         }
     }
 

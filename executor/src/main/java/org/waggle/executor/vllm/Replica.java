@@ -37,7 +37,7 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
      * Compares the server's log-probabilities with the trainer's, and returns this replica with the result recorded.
      */
     Replica verified(ModelSpec spec) {
-        Probe probe = publication.probe();
+        VersionProbe probe = publication.probe();
         JsonNode choice = score(probe, 0);
         float[] served = promptLogp(probe, choice);
         check.mismatch(probe, served).ifPresent(why -> {
@@ -63,14 +63,14 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
     }
 
     /** Requests the log-probabilities of the probe's tokens, and of one forced token after them. */
-    private JsonNode score(Probe probe, int forced) {
+    private JsonNode score(VersionProbe probe, int forced) {
         Map<String, Object> request = request(probe.tokens(), new SamplingSettings(1, 0, 1, 0, 1), new Seed(0));
         request.put("prompt_logprobs", 0);
         request.put("allowed_token_ids", List.of(forced));
         return server.complete(request);
     }
 
-    private float[] promptLogp(Probe probe, JsonNode choice) {
+    private float[] promptLogp(VersionProbe probe, JsonNode choice) {
         return logp(
                 probe.logp().length,
                 i -> choice.path("prompt_logprobs")

@@ -110,6 +110,7 @@ import org.waggle.executor.swarm.TopReward;
 import org.waggle.executor.swarm.Uniform;
 import org.waggle.executor.swarm.UniformUnfiltered;
 import org.waggle.executor.task.Addition;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.Blank;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
@@ -121,7 +122,6 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
-import org.waggle.executor.task.Unfit;
 
 /** Every component of this module with settings; a new one is added here and then runs all contracts of its axis. */
 final class ExampleComponents {
@@ -145,8 +145,8 @@ final class ExampleComponents {
                     Map.of("answer", "#### (.+)"),
                     new HeldOut.Share(0.1),
                     512,
-                    Unfit.DROP,
-                    Unfit.REFUSE),
+                    BadRowAction.DROP,
+                    BadRowAction.REFUSE),
             new HeldOut.Share(0.1),
             new Table(
                     "sales.questions",
@@ -155,15 +155,15 @@ final class ExampleComponents {
                     Map.of(),
                     new HeldOut.Rows("", "SELECT * FROM tests"),
                     512,
-                    Unfit.DROP,
-                    Unfit.REFUSE),
+                    BadRowAction.DROP,
+                    BadRowAction.REFUSE),
             new Query(
                     "SELECT prompt, completion FROM rollouts",
                     Map.of("prompt", "prompt", "completion", "completion"),
                     Map.of(),
                     512,
-                    Unfit.DROP,
-                    Unfit.DROP),
+                    BadRowAction.DROP,
+                    BadRowAction.DROP),
             new RecipeTask(),
             new Blank(32),
             new TrlEnvironment(

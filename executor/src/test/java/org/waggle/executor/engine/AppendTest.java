@@ -25,7 +25,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Prefill at an offset, on both paths and in both cache layouts. */
 class AppendTest {
-    private static final Tokenizer TOKENIZER = Policies.goldenTokenizer();
+    private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
 
     /** Prompt and observation lengths, around the sizes of padding, windows, chunks and spans. */
     private static final int[][] MIXED = {
@@ -45,8 +45,8 @@ class AppendTest {
     static List<Arguments> models() {
         List<Arguments> models = new ArrayList<>();
         for (DecodingForm form : List.of(DecodingForm.GROWING, DecodingForm.FIXED)) {
-            models.add(Arguments.of(Named.of("biases and head norms", Policies.EVERYTHING), form));
-            models.add(Arguments.of(Named.of("windows and multipliers", Policies.VARIANT), form));
+            models.add(Arguments.of(Named.of("biases and head norms", TestPolicies.EVERYTHING), form));
+            models.add(Arguments.of(Named.of("windows and multipliers", TestPolicies.VARIANT), form));
         }
         NetworkDecodingTest.shapes().forEach(shape -> models.add(Arguments.of(shape, DecodingForm.GROWING)));
         return models;
@@ -88,7 +88,8 @@ class AppendTest {
     @MethodSource("groupedHeads")
     void longContextsHaveTheSameBitsInAnyScheduleOnTwoThreads(ModelShape shape) {
         int[][] lengths = {{20, 250, 9}, {100, 20, 30}, {200, 400, 9}, {150, 5, 40}, {330, 9, 30}, {5, 9}, {270, 7}};
-        WeightSource weights = Policies.source(Networks.values(shape.layout().parameters()));
+        WeightSource weights =
+                TestPolicies.source(Networks.values(shape.layout().parameters()));
         try (TorchPolicy policy = TorchPolicy.of(shape.open(ComputeSettings.cpu(2, 512), weights))) {
             assertMatchesScoring(policy, invariantPlays(policy, DecodingForm.GROWING, lengths), 2e-5f);
         }
@@ -145,7 +146,7 @@ class AppendTest {
     @Test
     void theMinimumLengthCountsFromTheLastAppend() {
         SamplingSettings atLeastTwo = new SamplingSettings(1, 0, 1, 0, 2, 40, List.of());
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 DecodingSession session = seated(policy, 1, 40)) {
             for (int[] appended : new int[][] {{}, {4, 5}, {}}) {
                 session.append(new int[] {0}, new int[][] {appended});
@@ -160,7 +161,7 @@ class AppendTest {
 
     @Test
     void anInvalidAppendChangesNoSlot() {
-        try (TorchPolicy policy = open(Policies.EVERYTHING, Precision.FLOAT32);
+        try (TorchPolicy policy = open(TestPolicies.EVERYTHING, Precision.FLOAT32);
                 DecodingSession session = seated(policy, 2, 8);
                 DecodingSession untouched = seated(policy, 2, 8);
                 DecodingSession empty = policy.session(new DecodingSpec(TOKENIZER, 1, 8))) {

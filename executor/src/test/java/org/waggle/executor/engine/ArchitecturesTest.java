@@ -37,7 +37,7 @@ class ArchitecturesTest {
 
         @Override
         public Network read(ConfigNode config) {
-            return Networks.llama(Policies.EVERYTHING, Networks.LLAMA).network();
+            return Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA).network();
         }
     }
 

@@ -9,8 +9,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
 class BatchInvarianceCheckTest {
     @Test
     void aSequenceIsTheSameInAnyCompanyHere() {
-        try (DecoderPolicy policy = Policies.golden();
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.golden();
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             assertThat(new BatchInvarianceCheck(policy, tokenizer).firstDifference())
                     .isEmpty();
         }

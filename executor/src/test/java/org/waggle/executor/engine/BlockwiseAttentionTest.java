@@ -23,8 +23,8 @@ class BlockwiseAttentionTest {
 
     static Stream<Named<ModelShape>> shapes() {
         return Stream.of(
-                Named.of("tuned critic", Policies.EVERYTHING.withValues(1)),
-                Named.of("tuned with windows", Policies.VARIANT),
+                Named.of("tuned critic", TestPolicies.EVERYTHING.withValues(1)),
+                Named.of("tuned with windows", TestPolicies.VARIANT),
                 Named.of("gated attention", Networks.qwen35("")),
                 Named.of("window and soft caps", read("""
                         'model_type': 'gemma2', 'num_key_value_heads': 2, 'head_dim': 8, 'query_pre_attn_scalar': 8,
@@ -52,8 +52,8 @@ class BlockwiseAttentionTest {
     @MethodSource("shapes")
     void loraGradientsMatchTheCpu(ModelShape shape) {
         Lora lora = new Lora(2, 3, AdapterLayout.modules(shape));
-        WeightSource values =
-                Policies.source(Networks.values(AdapterLayout.of(shape, lora).parameters()));
+        WeightSource values = TestPolicies.source(
+                Networks.values(AdapterLayout.of(shape, lora).parameters()));
         try (Policy base = open(shape, Activations.RECOMPUTED);
                 Policy cpu = base.adapted(lora, values);
                 Policy blockwise = new CudaBranches(base.adapted(lora, values))) {
@@ -85,7 +85,7 @@ class BlockwiseAttentionTest {
             TokenScores scores = sum.add(batch, 0.8, any -> new TokenDerivatives(factors, factors, values));
             assertThat(policy.score(batch, 0.8).logp()).isEqualTo(scores.logp());
             float[] gradient =
-                    Policies.floats(sum.slice(0, TorchPolicy.of(policy).trained()));
+                    TestPolicies.floats(sum.slice(0, TorchPolicy.of(policy).trained()));
             List<float[]> results = new ArrayList<>(List.of(gradient, scores.logp(), scores.entropy()));
             results.addAll(List.of(scores.values()));
             if (policy.shape().hasLmHead()) {
@@ -120,6 +120,6 @@ class BlockwiseAttentionTest {
     private static Policy open(ModelShape shape, Activations activations) {
         return shape.open(
                 new ComputeSettings(OptionalInt.empty(), 1, 1, 7, activations, Precision.FLOAT32),
-                Policies.source(Networks.values(shape.layout().parameters())));
+                TestPolicies.source(Networks.values(shape.layout().parameters())));
     }
 }

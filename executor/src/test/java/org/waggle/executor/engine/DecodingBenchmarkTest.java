@@ -16,8 +16,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
 class DecodingBenchmarkTest {
     @Test
     void lanesDecodeSideBySideAndNoFasterThanTheirProducts() {
-        try (DecoderPolicy policy = Policies.golden();
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.golden();
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             LaneTimer lanes = new LaneTimer(2);
             double reached = new DecodingBenchmark(4, 5, 6).speed(policy, tokenizer, lanes);
             assertThat(reached).isPositive().isLessThan(new EngineBench(policy, lanes).products(4, 4));
@@ -26,8 +26,8 @@ class DecodingBenchmarkTest {
 
     @Test
     void twoFormsAreComparedOnTheSameTokens() {
-        try (DecoderPolicy policy = Policies.golden();
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.golden();
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             DecodingBenchmark benchmark = new DecodingBenchmark(4, 5, 6);
             assertThat(benchmark.difference(policy, tokenizer, DecodingForm.GROWING, DecodingForm.GROWING))
                     .isZero();
@@ -39,7 +39,7 @@ class DecodingBenchmarkTest {
 
     @Test
     void rowsOfTheHeadCostTimeAsWell() {
-        try (DecoderPolicy policy = Policies.golden()) {
+        try (DecoderPolicy policy = TestPolicies.golden()) {
             EngineBench bench = new EngineBench(policy, new LaneTimer(1));
             assertThat(bench.products(EngineBench.Order.PLAIN, 64, 1))
                     .isGreaterThan(bench.products(EngineBench.Order.PLAIN, 64, 4096));

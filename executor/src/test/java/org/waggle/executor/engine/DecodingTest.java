@@ -29,7 +29,7 @@ class DecodingTest {
     private static final SamplingSettings FILTERED = new SamplingSettings(1.1, 20, 0.9, 0.02, 40);
 
     static List<DecoderShape> shapes() {
-        return List.of(SMALL, WIDE_HEAD, EACH_ITS_OWN, Policies.EVERYTHING, Policies.VARIANT);
+        return List.of(SMALL, WIDE_HEAD, EACH_ITS_OWN, TestPolicies.EVERYTHING, TestPolicies.VARIANT);
     }
 
     /** A drawn completion. */
@@ -42,7 +42,7 @@ class DecodingTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void aSequenceHasTheSameBitsAloneAndAmongOthers(DecoderShape shape) {
-        try (DecoderPolicy policy = Policies.random(shape, 0.3)) {
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.3)) {
             Text alone = completions(policy, 1, SETTINGS).get(0);
             for (int batch : new int[] {2, 3, 5, 8, 13, 33, 64, 128}) {
                 assertThat(completions(policy, batch, SETTINGS).get(0))
@@ -55,8 +55,9 @@ class DecodingTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void aCriticChangesNothingOfWhatIsDrawn(DecoderShape shape) {
-        try (DecoderPolicy policy = Policies.random(shape, 0.3);
-                DecoderPolicy withCritic = Policies.random(shape.withValues(1).withValueBias(), 0.3)) {
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.3);
+                DecoderPolicy withCritic =
+                        TestPolicies.random(shape.withValues(1).withValueBias(), 0.3)) {
             assertThat(completions(withCritic, 3, SETTINGS)).isEqualTo(completions(policy, 3, SETTINGS));
         }
     }
@@ -66,8 +67,8 @@ class DecodingTest {
     void aSequenceHasTheSameBitsWhateverTheLengthOfItsNeighbours(int length) {
         int[] prompt = prompt(0);
         int[] other = IntStream.range(0, length).map(i -> i % 30).toArray();
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             Text alone = complete(policy, tokenizer, List.of(prompt), SETTINGS).get(0);
             assertThat(complete(policy, tokenizer, List.of(prompt, other), SETTINGS)
                             .get(0))
@@ -78,8 +79,8 @@ class DecodingTest {
     /** Without padding rows, oneDNN would round the prefill of a short prompt as a product of few rows. */
     @Test
     void aPromptOfAWideModelHasTheSameBitsAloneAndAmongOthers() {
-        try (DecoderPolicy policy = Policies.random(WIDE, 0.1);
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.random(WIDE, 0.1);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             for (int length : new int[] {20, 40, 70}) {
                 int[] prompt = IntStream.range(0, length).map(i -> i * 7 % 37).toArray();
                 assertThat(complete(policy, tokenizer, List.of(prompt), SETTINGS)
@@ -93,7 +94,7 @@ class DecodingTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void logProbabilitiesOfTheCacheAreThoseOfTheWholeSequence(DecoderShape shape) {
-        try (DecoderPolicy policy = Policies.random(shape, 0.3)) {
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.3)) {
             List<Text> texts = completions(policy, 5, FILTERED);
             for (int i = 0; i < texts.size(); i++) {
                 int[] prompt = prompt(i);
@@ -119,8 +120,8 @@ class DecodingTest {
     void aCacheOfFixedLengthHoldsTheSame(DecoderShape shape) {
         List<int[]> prompts =
                 IntStream.range(0, 9).mapToObj(DecodingTest::prompt).toList();
-        try (DecoderPolicy policy = Policies.random(shape, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             List<Text> expected = complete(policy, tokenizer, DecodingForm.GROWING, prompts, FILTERED);
             List<Text> actual = complete(policy, tokenizer, DecodingForm.FIXED, prompts, FILTERED);
             for (int i = 0; i < expected.size(); i++) {
@@ -142,8 +143,8 @@ class DecodingTest {
                 .mapToObj(i -> IntStream.range(0, 200).map(j -> (i + j) % 37).toArray())
                 .toList();
         int[] slots = IntStream.range(0, 30).toArray();
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                CachedDecoding session = CachedDecoding.open(policy, Policies.goldenTokenizer(), 30, 210);
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                CachedDecoding session = CachedDecoding.open(policy, TestPolicies.goldenTokenizer(), 30, 210);
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             TokenBatch batch = TokenBatch.of(prompts.stream()
                     .map(prompt -> new TokenBatch.Family(prompt, List.of(new int[1])))
@@ -159,8 +160,8 @@ class DecodingTest {
 
     @Test
     void aSlotThatIsSeatedAgainForgetsWhatItHeld() {
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 64);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text first = run(session, prefix, 0, 2, 20);
@@ -171,8 +172,8 @@ class DecodingTest {
 
     @Test
     void slotsThatAreNotSteppedKeepTheirPlace() {
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 16, 64);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0), prompt(1)))) {
             Text expected = run(session, prefix, 0, 15, 12);
@@ -190,8 +191,8 @@ class DecodingTest {
     @Test
     void aSlidingWindowHoldsForALongPromptInAnIdleSlot() {
         int[] prompt = IntStream.range(0, 131).map(i -> i * 7 % 37).toArray();
-        try (DecoderPolicy policy = Policies.random(Policies.VARIANT, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.random(TestPolicies.VARIANT, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 256);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt, prompt(0)))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 1});
@@ -209,8 +210,8 @@ class DecodingTest {
 
     @Test
     void aForcedTokenContinuesFromThere() {
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 64);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             session.seat(prefix, new int[] {0}, new int[] {0});
@@ -230,8 +231,8 @@ class DecodingTest {
 
     @Test
     void aSlotCanBeFilledToTheLastPlaceAndNoFurther() {
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 1, 32);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(0)))) {
             run(session, prefix, 0, 0, 32 - prompt(0).length);
@@ -246,8 +247,8 @@ class DecodingTest {
 
     @Test
     void aSessionLongerThanTheModelIsRefused() {
-        try (DecoderPolicy policy = Policies.random(SMALL, 0.3);
-                Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (DecoderPolicy policy = TestPolicies.random(SMALL, 0.3);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             assertThatThrownBy(() -> CachedDecoding.open(policy, tokenizer, 4, 257))
                     .isInstanceOf(RunException.class)
                     .hasMessageContaining("at most the model's context length 256");
@@ -255,7 +256,7 @@ class DecodingTest {
     }
 
     private static List<Text> completions(DecoderPolicy policy, int count, SamplingSettings settings) {
-        try (Tokenizer tokenizer = Policies.goldenTokenizer()) {
+        try (Tokenizer tokenizer = TestPolicies.goldenTokenizer()) {
             return complete(
                     policy,
                     tokenizer,

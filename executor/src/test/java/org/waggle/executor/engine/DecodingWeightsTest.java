@@ -13,7 +13,7 @@ class DecodingWeightsTest {
 
     @Test
     void sessionsShareOneCopyUntilTheLastOneCloses() {
-        try (DecoderPolicy policy = Policies.random(SHAPE, 0.3)) {
+        try (DecoderPolicy policy = TestPolicies.random(SHAPE, 0.3)) {
             DecodingModel weights = policy.decodingModel();
             Object first = weights.acquire();
             assertThat(weights.acquire()).isSameAs(first);

@@ -21,7 +21,7 @@ class FlatVectorTest {
             FlatVector vector = new FlatVector(scope, 1, Precision.BFLOAT16, Precision.FLOAT32, VALUES.length);
             assertThat(vector.fill(2, piece(2, VALUES.length))).isEqualTo(3);
             assertThat(vector.fill(0, piece(0, 2))).isEqualTo(2);
-            float[] held = Policies.floats(vector.slice(0, VALUES.length));
+            float[] held = TestPolicies.floats(vector.slice(0, VALUES.length));
             for (int i = 0; i < VALUES.length; i++) {
                 assertThat(held[i]).isEqualTo(BFloat16.widen(BFloat16.round(VALUES[i])));
             }

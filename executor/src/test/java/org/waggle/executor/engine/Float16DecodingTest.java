@@ -27,7 +27,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /** Decoding with float16 copies of the large matrices. */
 @EnabledOnOs(architectures = {"amd64", "x86_64"})
 class Float16DecodingTest {
-    private static final Tokenizer TOKENIZER = Policies.goldenTokenizer();
+    private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final int TOKENS = 3;
 
     /** Only its LM head is large. */
@@ -86,9 +86,9 @@ class Float16DecodingTest {
 
     @Test
     void smallMatricesStayExact() {
-        float[] values = Policies.randomValues(Policies.EVERYTHING, 0.3);
-        try (Policy exact = open(Policies.EVERYTHING, values, EXACT, 1);
-                Policy half = open(Policies.EVERYTHING, values, FLOAT16, 1)) {
+        float[] values = TestPolicies.randomValues(TestPolicies.EVERYTHING, 0.3);
+        try (Policy exact = open(TestPolicies.EVERYTHING, values, EXACT, 1);
+                Policy half = open(TestPolicies.EVERYTHING, values, FLOAT16, 1)) {
             assertThat(lastSlot(half, 1)).containsExactly(lastSlot(exact, 1));
         }
     }
@@ -109,14 +109,14 @@ class Float16DecodingTest {
     }
 
     private static Policy open(ModelShape shape, float[] values, DecodingPrecision type, int threads) {
-        return shape.open(ComputeSettings.cpu(threads, 7).with(type), Policies.source(values));
+        return shape.open(ComputeSettings.cpu(threads, 7).with(type), TestPolicies.source(values));
     }
 
     private static Policy adapted(Policy base) {
         Lora lora = new Lora(4, 1, LoraTargets.of(base.shape()).allLinear());
         return base.adapted(
                 lora,
-                Policies.source(
+                TestPolicies.source(
                         Networks.values(AdapterLayout.of(base.shape(), lora).parameters())));
     }
 

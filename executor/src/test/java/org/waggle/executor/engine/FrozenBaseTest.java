@@ -51,7 +51,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 
 /** A frozen base, mapped, quantized or offloaded, against the same values in a flat vector. */
 class FrozenBaseTest {
-    private static final Tokenizer TOKENIZER = Policies.goldenTokenizer();
+    private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final SerializableStorage HADOOP = new SerializableStorage(new Configuration());
     private static final int[] IDS =
             IntStream.range(0, 40).map(i -> (3 + i * i) % 37).toArray();
@@ -76,7 +76,7 @@ class FrozenBaseTest {
                 2,
                 8,
                 64,
-                Policies.EVERYTHING.rotary(),
+                TestPolicies.EVERYTHING.rotary(),
                 1e-5,
                 false,
                 Set.of(OptionalParameter.values()));
@@ -168,10 +168,10 @@ class FrozenBaseTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void aJudgeAndAPolicyWithACriticShareOneMappingUntilBothClose() throws IOException {
-        ModelShape shape = Policies.EVERYTHING;
+        ModelShape shape = TestPolicies.EVERYTHING;
         FrozenSource source = saved(shape, Dtype.BF16, any -> false);
         Policy judge = shape.openFrozen(ComputeSettings.cpu(2, 16), source, false);
-        Policy base = shape.withValues(1).openFrozen(Policies.ONE_THREAD, source, true);
+        Policy base = shape.withValues(1).openFrozen(TestPolicies.ONE_THREAD, source, true);
         try (Policy policy = adapted(base, 0.1f)) {
             float[] before = decoded(policy, 1);
             assertThat(mappings()).isOne();
@@ -184,11 +184,11 @@ class FrozenBaseTest {
 
     @Test
     void aReplacedFileIsAnotherBase() {
-        ModelShape shape = Policies.EVERYTHING;
-        try (Policy old = shape.openFrozen(Policies.ONE_THREAD, saved(shape, Dtype.BF16, any -> false), false)) {
+        ModelShape shape = TestPolicies.EVERYTHING;
+        try (Policy old = shape.openFrozen(TestPolicies.ONE_THREAD, saved(shape, Dtype.BF16, any -> false), false)) {
             float[] before = old.score(BATCH, 1).logp();
             try (Policy replaced =
-                    shape.openFrozen(Policies.ONE_THREAD, saved(shape, Dtype.F32, any -> false), false)) {
+                    shape.openFrozen(TestPolicies.ONE_THREAD, saved(shape, Dtype.F32, any -> false), false)) {
                 assertThat(replaced.score(BATCH, 1).logp()).isNotEqualTo(before);
                 assertThat(old.score(BATCH, 1).logp()).containsExactly(before);
             }
@@ -197,10 +197,10 @@ class FrozenBaseTest {
 
     @Test
     void aFileThatIsOverwrittenInPlaceIsNotUsed() throws IOException {
-        FrozenSource source = saved(Policies.EVERYTHING, Dtype.BF16, any -> false);
+        FrozenSource source = saved(TestPolicies.EVERYTHING, Dtype.BF16, any -> false);
         Path file = Path.of(source.regions().values().iterator().next().file());
         Files.setLastModifiedTime(file, FileTime.fromMillis(0));
-        try (Policy policy = Policies.EVERYTHING.openFrozen(Policies.ONE_THREAD, source, false)) {
+        try (Policy policy = TestPolicies.EVERYTHING.openFrozen(TestPolicies.ONE_THREAD, source, false)) {
             Files.write(file, new byte[8]);
             assertThatThrownBy(() -> policy.score(BATCH, 1))
                     .hasMessageContaining(file + ": it was modified while the model was loaded");
@@ -226,7 +226,7 @@ class FrozenBaseTest {
         HADOOP.open().delete(file);
         try (WeightFilesWriter writer =
                 WeightFilesWriter.create(HADOOP.open(), file.getParent(), file.getName(), tensors, Long.MAX_VALUE)) {
-            writer.write(dtype == Dtype.BF16 ? narrow : Policies.bytes(values));
+            writer.write(dtype == Dtype.BF16 ? narrow : TestPolicies.bytes(values));
             writer.finish();
         }
         Set<String> names = parameters.stream()
@@ -252,7 +252,7 @@ class FrozenBaseTest {
         Lora lora = new Lora(8, 8, LoraTargets.of(base.shape()).allLinear());
         float[] values = Networks.values(AdapterLayout.of(base.shape(), lora).parameters());
         IntStream.range(0, values.length).forEach(i -> values[i] *= size);
-        return base.adapted(lora, Policies.source(values));
+        return base.adapted(lora, TestPolicies.source(values));
     }
 
     /** Returns the scores, gradient and sampled log-probabilities with an adapter. */
@@ -264,7 +264,7 @@ class FrozenBaseTest {
             TokenScores scores = gradient.add(BATCH, 1, any -> new TokenDerivatives(slopes, slopes));
             return new float[][] {
                 scores.logp(),
-                Policies.floats(gradient.slice(0, TorchPolicy.of(policy).trained())),
+                TestPolicies.floats(gradient.slice(0, TorchPolicy.of(policy).trained())),
                 decoded(policy, 1)
             };
         }

@@ -47,7 +47,7 @@ class GoldenAdapterTest {
 
     @Test
     void logitsAreThoseOfPeftUpToTheNormaliser() {
-        try (DecoderPolicy base = Policies.golden("models/qwen3/");
+        try (DecoderPolicy base = TestPolicies.golden("models/qwen3/");
                 DecoderPolicy policy = adapted(base)) {
             float[] logits = GOLDEN.floats("logits");
             int size = LENGTH * base.shape().vocabulary();
@@ -60,7 +60,7 @@ class GoldenAdapterTest {
     @Test
     void lossAndGradientsAreThoseOfPeft() {
         double expected = GoldenTensors.json(FOLDER + "golden.json").get("loss").doubleValue();
-        try (DecoderPolicy base = Policies.golden("models/qwen3/");
+        try (DecoderPolicy base = TestPolicies.golden("models/qwen3/");
                 DecoderPolicy policy = adapted(base);
                 GradientAccumulator gradient = policy.accumulator()) {
             TokenScores scores = gradient.add(batch(), 1, GoldenAdapterTest::crossEntropy);
@@ -74,16 +74,16 @@ class GoldenAdapterTest {
                 long from = parameter.offset();
                 String name = "grad." + parameter.name().replace(".weight", ".default.weight");
                 GoldenGradients.assertSame(
-                        Policies.floats(gradient.slice(from, from + parameter.size())), GOLDEN.floats(name), name);
+                        TestPolicies.floats(gradient.slice(from, from + parameter.size())), GOLDEN.floats(name), name);
             }
         }
     }
 
     @Test
     void anAdapterOfZerosIsTheBaseToTheLastBit() {
-        try (DecoderPolicy base = Policies.golden("models/qwen3/")) {
+        try (DecoderPolicy base = TestPolicies.golden("models/qwen3/")) {
             long size = AdapterLayout.of(base.shape(), lora()).size();
-            try (DecoderPolicy policy = base.adapted(lora(), Policies.source(new float[(int) size]))) {
+            try (DecoderPolicy policy = base.adapted(lora(), TestPolicies.source(new float[(int) size]))) {
                 assertThat(policy.score(batch(), 1).logp())
                         .containsExactly(base.score(batch(), 1).logp());
             }
@@ -92,7 +92,7 @@ class GoldenAdapterTest {
 
     @Test
     void theBaseIsLeftAsItIs() {
-        try (DecoderPolicy base = Policies.golden("models/qwen3/")) {
+        try (DecoderPolicy base = TestPolicies.golden("models/qwen3/")) {
             float[] before = base.score(batch(), 1).logp();
             adapted(base).close();
             assertThat(base.score(batch(), 1).logp()).containsExactly(before);

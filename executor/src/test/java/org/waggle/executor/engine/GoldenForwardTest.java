@@ -33,7 +33,7 @@ class GoldenForwardTest {
     @MethodSource("models")
     void logProbabilitiesAndEntropiesAreThoseOfTransformers(String model) {
         GoldenTensors golden = golden(model);
-        try (DecoderPolicy policy = Policies.golden(model)) {
+        try (DecoderPolicy policy = TestPolicies.golden(model)) {
             for (int i = 1; golden.has("ids." + i); i++) {
                 int[] ids = golden.longs("ids." + i);
                 TokenScores scores = policy.score(TokenBatch.of(List.of(ids), new int[] {1}), 1);
@@ -47,7 +47,7 @@ class GoldenForwardTest {
     @MethodSource("models")
     void logitsAreThoseOfTransformersUpToTheNormaliser(String model) {
         GoldenTensors golden = golden(model);
-        try (DecoderPolicy policy = Policies.golden(model)) {
+        try (DecoderPolicy policy = TestPolicies.golden(model)) {
             for (int i = 0; golden.has("ids." + i); i++) {
                 GoldenLogits.assertSame(policy, golden.longs("ids." + i), golden.floats("logits." + i));
             }
@@ -60,8 +60,8 @@ class GoldenForwardTest {
         GoldenTensors golden = golden(model);
         int[] expected = golden.longs("greedy.completion");
         int[] prompt = golden.longs("greedy.prompt");
-        try (DecoderPolicy policy = Policies.golden(model);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (DecoderPolicy policy = TestPolicies.golden(model);
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 3, 64);
                 DecodingSession.Prefix prefix = session.prefill(List.of(new int[] {5, 6}, prompt))) {
             session.seat(prefix, new int[] {0, 1}, new int[] {0, 2});
@@ -86,7 +86,7 @@ class GoldenForwardTest {
 
     @Test
     void aTokenThatTheModelLacksIsRefused() {
-        try (DecoderPolicy policy = Policies.random(Policies.EVERYTHING, 0.1)) {
+        try (DecoderPolicy policy = TestPolicies.random(TestPolicies.EVERYTHING, 0.1)) {
             TokenBatch batch = TokenBatch.of(List.of(new int[] {1, 37, 2}), new int[] {1});
             assertThatThrownBy(() -> policy.score(batch, 1))
                     .isInstanceOf(RunException.class)

@@ -12,7 +12,7 @@ final class GoldenGradients {
     static void assertSame(DecoderPolicy policy, GradientAccumulator gradient, GoldenTensors golden, String prefix) {
         for (ParameterLayout.Parameter parameter : policy.layout().parameters()) {
             long from = parameter.offset();
-            float[] actual = Policies.floats(gradient.slice(from, from + parameter.size()));
+            float[] actual = TestPolicies.floats(gradient.slice(from, from + parameter.size()));
             assertSame(actual, golden.floats(prefix + parameter.name()), prefix + parameter.name());
         }
     }

@@ -18,7 +18,7 @@ class GoldenJudgeTest {
     private static DecoderPolicy judge() {
         return DecoderPolicy.open(
                 SHAPE,
-                Policies.ONE_THREAD,
+                TestPolicies.ONE_THREAD,
                 sink -> SHAPE.layout()
                         .parameters()
                         .forEach(parameter -> sink.fill(parameter.offset(), TENSORS.raw(parameter.name()))));
@@ -65,7 +65,8 @@ class GoldenJudgeTest {
             }
             sum.add(batch(), 1, scores -> new TokenDerivatives(new float[rows], new float[rows], slopes));
             for (ParameterLayout.Parameter parameter : SHAPE.layout().parameters()) {
-                float[] actual = Policies.floats(sum.slice(parameter.offset(), parameter.offset() + parameter.size()));
+                float[] actual =
+                        TestPolicies.floats(sum.slice(parameter.offset(), parameter.offset() + parameter.size()));
                 float[] expected = TENSORS.floats("grad." + parameter.name());
                 assertThat(actual).hasSameSizeAs(expected);
                 for (int i = 0; i < actual.length; i++) {

@@ -79,7 +79,7 @@ class GoldenObjectivesTest {
     void lossMetricsAndGradientsAreThoseOfTrl(String model, String name, Objective objective) {
         Golden golden = Golden.of(model, name);
         Batch batch = Batch.of(golden.tensors());
-        try (DecoderPolicy policy = Policies.golden("models/" + model + "/")) {
+        try (DecoderPolicy policy = TestPolicies.golden("models/" + model + "/")) {
             WeightedSums sums = assertDescent(golden, policy, batch, objective);
             METRICS.forEach((metric, ours) -> {
                 JsonNode expected = golden.values().get(metric);
@@ -98,7 +98,7 @@ class GoldenObjectivesTest {
     void topEntropyTokensAreThoseOfTrl(String model) {
         Golden golden = Golden.of(model, "top-entropy-tokens");
         Batch batch = Batch.of(golden.tensors());
-        try (DecoderPolicy policy = Policies.golden("models/" + model + "/")) {
+        try (DecoderPolicy policy = TestPolicies.golden("models/" + model + "/")) {
             ScoredGroup group = batch.scored(policy.score(batch.tokens(), 1));
             float[][] advantages = new TopEntropyTokens(0.2, (SequenceAdvantage) rewards -> rewards)
                     .fittedTo(new LocalBatch(List.of(group)), Examples.CONTEXT)

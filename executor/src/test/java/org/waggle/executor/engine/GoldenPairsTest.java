@@ -47,7 +47,7 @@ class GoldenPairsTest {
     @ParameterizedTest
     @MethodSource("objectives")
     void lossAndGradientsAreThoseOfTheFormula(String name, Objective objective) {
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 GradientAccumulator gradient = policy.accumulator()) {
             double[] loss = new double[1];
             WeightedSums sums = new WeightedSums();

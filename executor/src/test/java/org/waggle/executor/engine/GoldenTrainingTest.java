@@ -29,7 +29,7 @@ class GoldenTrainingTest {
     private static final GoldenTensors GOLDEN = GoldenTensors.open("adamw-llama-tied.safetensors");
     private static final JsonNode VALUES = GoldenTensors.json("adamw-llama-tied.json");
     private static final DecoderShape SHAPE =
-            (DecoderShape) ModelConfig.read(GoldenTensors.text(Policies.LLAMA_TIED + "config.json"), "config.json");
+            (DecoderShape) ModelConfig.read(GoldenTensors.text(TestPolicies.LLAMA_TIED + "config.json"), "config.json");
     private static final ParameterLayout LAYOUT = SHAPE.layout();
     private static final OptimizerRecipe RECIPE =
             new OptimizerRecipe(1e-2, 0.9, 0.95, 1e-8, 0.1, 1, new ScheduleRecipe(ScheduleRecipe.Shape.COSINE, 2, 0));
@@ -75,7 +75,7 @@ class GoldenTrainingTest {
     }
 
     private static List<OptimizerShard> shards() {
-        GoldenTensors model = GoldenTensors.open(Policies.LLAMA_TIED + "model.safetensors");
+        GoldenTensors model = GoldenTensors.open(TestPolicies.LLAMA_TIED + "model.safetensors");
         float[] weights = new float[(int) LAYOUT.size()];
         for (ParameterLayout.Parameter parameter : LAYOUT.parameters()) {
             float[] values = model.floats(parameter.name());
@@ -113,7 +113,7 @@ class GoldenTrainingTest {
             rows.add(Arrays.copyOfRange(ids, row * shape[1], (row + 1) * shape[1]));
         }
         double[] loss = new double[1];
-        try (DecoderPolicy policy = DecoderPolicy.open(SHAPE, Policies.ONE_THREAD, Policies.source(weights));
+        try (DecoderPolicy policy = DecoderPolicy.open(SHAPE, TestPolicies.ONE_THREAD, TestPolicies.source(weights));
                 GradientAccumulator sum = policy.accumulator()) {
             sum.add(TokenBatch.of(rows, starts), 1, scores -> {
                 ItemLoss itemLoss = crossEntropy(scores, shape[0]);
@@ -121,7 +121,7 @@ class GoldenTrainingTest {
                 ItemLoss.Derivatives slopes = itemLoss.derivatives().get(0);
                 return new TokenDerivatives(slopes.logp(), slopes.entropy());
             });
-            return new Descent(loss[0], Policies.floats(sum.slice(0, LAYOUT.size())));
+            return new Descent(loss[0], TestPolicies.floats(sum.slice(0, LAYOUT.size())));
         }
     }
 

@@ -47,7 +47,7 @@ class GradientMemoryTest {
         GradientMemory.Sum large = GradientMemory.take(SETTINGS, 9);
 
         assertThat(small.owner().isOpen()).isFalse();
-        assertThat(Policies.floats(large.values().slice(0, 9))).containsOnly(0f);
+        assertThat(TestPolicies.floats(large.values().slice(0, 9))).containsOnly(0f);
         GradientMemory.giveBack(large);
     }
 }

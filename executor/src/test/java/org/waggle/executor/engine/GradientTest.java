@@ -25,15 +25,15 @@ class GradientTest {
                 new DecoderShape(11, 12, 10, 2, 2, 2, 6, 32, 10000, 1e-5, true),
                 new DecoderShape(11, 12, 10, 2, 4, 2, 4, 32, 10000, 1e-5, false),
                 new DecoderShape(9, 8, 6, 1, 4, 1, 10, 32, 500, 1e-6, false),
-                Policies.EVERYTHING,
-                Policies.VARIANT);
+                TestPolicies.EVERYTHING,
+                TestPolicies.VARIANT);
     }
 
     /** Along random directions within each parameter: d loss = gradient · direction, by central differences. */
     @ParameterizedTest
     @MethodSource("shapes")
     void gradientOfEveryParameterIsThatOfFiniteDifferences(DecoderShape shape) {
-        float[] weights = Policies.randomValues(shape, 0.4);
+        float[] weights = TestPolicies.randomValues(shape, 0.4);
         float[] gradient = gradient(shape, weights);
         for (ParameterLayout.Parameter parameter : shape.layout().parameters()) {
             int from = (int) parameter.offset();
@@ -74,7 +74,7 @@ class GradientTest {
     }
 
     static List<DecoderShape> untiedShapes() {
-        return List.of(Policies.EVERYTHING, Policies.VARIANT);
+        return List.of(TestPolicies.EVERYTHING, TestPolicies.VARIANT);
     }
 
     @ParameterizedTest
@@ -83,7 +83,7 @@ class GradientTest {
         int[][] sequences = {{1, 5, 5, 30, 5}, {7, 2, 36}, {1, 3}};
         int[] lengths = {4, 2, 1};
         int[] first = {1, 1, 1};
-        try (DecoderPolicy policy = Policies.random(shape, 0.4)) {
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.4)) {
             float[] norms = policy.headGradientNorms(TokenBatch.of(List.of(sequences), first), lengths, TEMPERATURE);
             for (int i = 0; i < norms.length; i++) {
                 TokenBatch one = TokenBatch.of(List.<int[]>of(sequences[i]), new int[] {1});
@@ -99,7 +99,7 @@ class GradientTest {
         GoldenTensors golden = GoldenTensors.open("adamw-llama-tied.safetensors");
         int[] shape = golden.shape("ids");
         TokenBatch batch = rows(golden.longs("ids"), shape[0], shape[1], start);
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 GradientAccumulator sum = policy.accumulator()) {
             float[] loss = new float[1];
             sum.add(batch, 1, scores -> {
@@ -108,7 +108,7 @@ class GradientTest {
                 Arrays.fill(derivative, -1f / batch.scored());
                 return new TokenDerivatives(derivative, new float[batch.scored()]);
             });
-            float[] gradient = Policies.floats(sum.slice(0, policy.layout().size()));
+            float[] gradient = TestPolicies.floats(sum.slice(0, policy.layout().size()));
             assertThat(-loss[0]).isCloseTo(step.get("loss").floatValue(), within(1e-4f));
             assertThat(norm(gradient, 0, gradient.length))
                     .isCloseTo(step.get("grad_norm").doubleValue(), within(1e-4));
@@ -118,24 +118,24 @@ class GradientTest {
     @Test
     void gradientsOfBatchesAddUpAndResetStartsAgain() {
         DecoderShape shape = shapes().get(0);
-        float[] once = gradient(shape, Policies.randomValues(shape, 0.4));
-        try (DecoderPolicy policy = Policies.random(shape, 0.4);
+        float[] once = gradient(shape, TestPolicies.randomValues(shape, 0.4));
+        try (DecoderPolicy policy = TestPolicies.random(shape, 0.4);
                 GradientAccumulator sum = policy.accumulator()) {
             sum.add(batch(), TEMPERATURE, GradientTest::derivatives);
             sum.add(batch(), TEMPERATURE, GradientTest::derivatives);
-            float[] twice = Policies.floats(sum.slice(0, once.length));
+            float[] twice = TestPolicies.floats(sum.slice(0, once.length));
             for (int i = 0; i < once.length; i++) {
                 assertThat(twice[i]).isCloseTo(2 * once[i], within(1e-6f * Math.max(1, Math.abs(once[i]))));
             }
-            assertThat(Policies.floats(sum.slice(3, 5))).containsExactly(twice[3], twice[4]);
+            assertThat(TestPolicies.floats(sum.slice(3, 5))).containsExactly(twice[3], twice[4]);
             sum.reset();
-            assertThat(Policies.floats(sum.slice(0, 8))).containsOnly(0);
+            assertThat(TestPolicies.floats(sum.slice(0, 8))).containsOnly(0);
         }
     }
 
     @Test
     void scoresWithoutGradientsHaveTheSameBits() {
-        try (DecoderPolicy policy = Policies.random(shapes().get(1), 0.4);
+        try (DecoderPolicy policy = TestPolicies.random(shapes().get(1), 0.4);
                 GradientAccumulator sum = policy.accumulator()) {
             TokenScores trained = sum.add(batch(), TEMPERATURE, GradientTest::derivatives);
             TokenScores scored = policy.score(batch(), TEMPERATURE);
@@ -153,7 +153,7 @@ class GradientTest {
                 .flatMap(family -> family.completions().stream()
                         .map(completion -> new TokenBatch.Family(family.prompt(), List.of(completion))))
                 .toList();
-        float[] weights = Policies.randomValues(shape, 0.4);
+        float[] weights = TestPolicies.randomValues(shape, 0.4);
         float[] expected = gradient(shape, weights, TokenBatch.of(repeated), Activations.KEPT);
         float[] actual = gradient(shape, weights, TokenBatch.of(shared), Activations.KEPT);
         double norm = norm(expected, 0, expected.length);
@@ -168,7 +168,7 @@ class GradientTest {
     void aLongRowBesideThemChangesNothing(DecoderShape shape) {
         List<TokenBatch.Family> longToo = new ArrayList<>(families());
         longToo.add(new TokenBatch.Family(new int[4 * shape.headSize() + 1], List.of(new int[] {1})));
-        float[] weights = Policies.randomValues(shape, 0.4);
+        float[] weights = TestPolicies.randomValues(shape, 0.4);
         float[] expected = gradient(shape, weights, TokenBatch.of(families()), Activations.KEPT);
         float[] actual = gradient(shape, weights, TokenBatch.of(longToo), Activations.KEPT, scores -> {
             TokenDerivatives all = derivatives(scores);
@@ -194,14 +194,14 @@ class GradientTest {
     @Test
     void recomputedActivationsGiveTheSameBits() {
         DecoderShape shape = shapes().get(1);
-        float[] weights = Policies.randomValues(shape, 0.4);
+        float[] weights = TestPolicies.randomValues(shape, 0.4);
         assertThat(gradient(shape, weights, batch(), Activations.RECOMPUTED))
                 .isEqualTo(gradient(shape, weights, batch(), Activations.KEPT));
     }
 
     @Test
     void derivativesOfAnotherNumberOfTokensAreRefused() {
-        try (DecoderPolicy policy = Policies.random(shapes().get(0), 0.4);
+        try (DecoderPolicy policy = TestPolicies.random(shapes().get(0), 0.4);
                 GradientAccumulator sum = policy.accumulator()) {
             assertThatThrownBy(() -> sum.add(
                             batch(), 1, scores -> new TokenDerivatives(new float[1], new float[batch().scored()])))
@@ -221,15 +221,15 @@ class GradientTest {
     private static float[] gradient(
             DecoderShape shape, float[] weights, TokenBatch batch, Activations activations, TokenLoss loss) {
         ComputeSettings settings = new ComputeSettings(OptionalInt.empty(), 1, 1, 7, activations, Precision.FLOAT32);
-        try (DecoderPolicy policy = DecoderPolicy.open(shape, settings, Policies.source(weights));
+        try (DecoderPolicy policy = DecoderPolicy.open(shape, settings, TestPolicies.source(weights));
                 GradientAccumulator sum = policy.accumulator()) {
             sum.add(batch, TEMPERATURE, loss);
-            return Policies.floats(sum.slice(0, weights.length));
+            return TestPolicies.floats(sum.slice(0, weights.length));
         }
     }
 
     private static double loss(DecoderShape shape, float[] weights) {
-        try (DecoderPolicy policy = DecoderPolicy.open(shape, Policies.ONE_THREAD, Policies.source(weights))) {
+        try (DecoderPolicy policy = DecoderPolicy.open(shape, TestPolicies.ONE_THREAD, TestPolicies.source(weights))) {
             TokenScores scores = policy.score(batch(), TEMPERATURE);
             double loss = 0;
             for (int i = 0; i < scores.logp().length; i++) {

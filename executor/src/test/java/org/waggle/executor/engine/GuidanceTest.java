@@ -21,7 +21,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /** Fork, peek and bias, on both paths and in both cache layouts. */
 class GuidanceTest {
     private static final String MODELS = "org.waggle.executor.engine.AppendTest#models";
-    private static final Tokenizer TOKENIZER = Policies.goldenTokenizer();
+    private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 0, 1, 0, 20);
     private static final List<int[]> PROMPTS = List.of(new int[] {3, 1, 4, 1, 5}, new int[] {9, 2});
     private static final int[] BOTH = {0, 1};
@@ -72,7 +72,7 @@ class GuidanceTest {
     void peeksAndZeroShiftsLeaveEveryBitOfTheSteps() {
         SamplingSettings filtered = new SamplingSettings(0.7, 9, 0.9, 0.01, 2, 20, List.of());
         Bias zero = new Bias(new int[] {4, 5}, new float[2], false);
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 DecodingSession plain = seated(policy, DecodingForm.GROWING);
                 DecodingSession guided = seated(policy, DecodingForm.GROWING)) {
             for (int step = 0; step < 6; step++) {
@@ -90,7 +90,7 @@ class GuidanceTest {
 
     @Test
     void aBiasMultipliesProbabilitiesAndRenormalizes() {
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 DecodingSession session = seated(policy, DecodingForm.GROWING)) {
             Candidates top =
                     session.peek(new int[] {0}, 2, List.of(NO_TOKENS), 0.9).get(0);
@@ -117,7 +117,7 @@ class GuidanceTest {
 
     @Test
     void invalidSlotsAndTokensAreRefused() {
-        try (DecoderPolicy policy = Policies.golden();
+        try (DecoderPolicy policy = TestPolicies.golden();
                 DecodingSession session = seated(policy, DecodingForm.GROWING)) {
             assertThatThrownBy(() -> session.fork(new int[] {4}, new int[] {0}))
                     .hasMessage("Invalid slot: 4 (must be occupied)");

@@ -26,7 +26,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
 /** Cached decoding on the general path, compared with scoring whole sequences. */
 class NetworkDecodingTest {
     private static final SamplingSettings SETTINGS = new SamplingSettings(0.9, 20, 0.95, 0, 40);
-    private static final Tokenizer TOKENIZER = Policies.goldenTokenizer();
+    private static final Tokenizer TOKENIZER = TestPolicies.goldenTokenizer();
     private static final float TOLERANCE = 2e-5f;
 
     private record Sample(List<Integer> tokens, List<Float> logp) {}
@@ -154,7 +154,7 @@ class NetworkDecodingTest {
         IntStream.range(0, values.length)
                 .forEach(i -> values[i] = (float) (0.2 * new Seed(3).at(i).normal()));
         try (Policy base = open(shape, Precision.FLOAT32);
-                Policy adapted = base.adapted(lora, Policies.source(values))) {
+                Policy adapted = base.adapted(lora, TestPolicies.source(values))) {
             List<Sample> samples = decode(adapted, 20, 3, 8);
             assertMatchesScoring(adapted, samples, TOLERANCE);
             assertThat(samples).isNotEqualTo(decode(base, 20, 3, 8));
@@ -181,7 +181,7 @@ class NetworkDecodingTest {
     static Policy open(ModelShape shape, Precision precision) {
         float[] values = Networks.values(shape.layout().parameters());
         return shape.open(
-                Policies.ONE_THREAD.with(1, precision),
+                TestPolicies.ONE_THREAD.with(1, precision),
                 new WeightPieces(
                         (from, length) -> Arrays.copyOfRange(values, (int) from, (int) from + length),
                         values.length,

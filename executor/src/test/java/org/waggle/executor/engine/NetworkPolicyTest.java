@@ -26,7 +26,7 @@ import org.waggle.executor.policy.WeightPieces;
 class NetworkPolicyTest {
     private static final double TEMPERATURE = 0.8;
     private static final ModelShape GPT2 = Networks.gpt2("").withValues(1).withValueBias();
-    private static final NetworkShape LLAMA = Networks.llama(Policies.EVERYTHING, Networks.LLAMA);
+    private static final NetworkShape LLAMA = Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA);
 
     /** The roots are short enough for eager attention, and the branches long enough for fused attention. */
     private static final TokenBatch BATCH = TokenBatch.of(List.of(
@@ -52,8 +52,8 @@ class NetworkPolicyTest {
     @MethodSource("heads")
     void llamaHasTheSameScoresAndGradientsOnBothPaths(UnaryOperator<ModelShape> head) {
         Lora lora = new Lora(2, 3, List.of("k_proj", "o_proj", "up_proj"));
-        try (Policy tuned = open(head.apply(Policies.EVERYTHING), Policies.ONE_THREAD);
-                Policy general = open(head.apply(LLAMA), Policies.ONE_THREAD)) {
+        try (Policy tuned = open(head.apply(TestPolicies.EVERYTHING), TestPolicies.ONE_THREAD);
+                Policy general = open(head.apply(LLAMA), TestPolicies.ONE_THREAD)) {
             assertAgree(pass(general), pass(tuned), 2e-5);
             assertAgree(pass(general, lora), pass(tuned, lora), 2e-5);
         }
@@ -62,8 +62,8 @@ class NetworkPolicyTest {
     @Test
     void llamaHasTheSameHeadGradientNormsOnBothPaths() {
         int[] lengths = {18, 1, 5, 4};
-        try (Policy tuned = open(Policies.EVERYTHING, Policies.ONE_THREAD);
-                Policy general = open(LLAMA, Policies.ONE_THREAD)) {
+        try (Policy tuned = open(TestPolicies.EVERYTHING, TestPolicies.ONE_THREAD);
+                Policy general = open(LLAMA, TestPolicies.ONE_THREAD)) {
             assertClose(
                     "norms",
                     general.headGradientNorms(BATCH, lengths, TEMPERATURE),
@@ -74,15 +74,15 @@ class NetworkPolicyTest {
 
     @Test
     void gradientsOfTransposedAndTiedWeightsMatchFiniteDifferences() {
-        try (Policy policy = open(GPT2, Policies.ONE_THREAD)) {
-            assertSlopes(pass(policy), source -> GPT2.open(Policies.ONE_THREAD, source));
+        try (Policy policy = open(GPT2, TestPolicies.ONE_THREAD)) {
+            assertSlopes(pass(policy), source -> GPT2.open(TestPolicies.ONE_THREAD, source));
         }
     }
 
     @Test
     void loraGradientsOfTransposedMatricesMatchFiniteDifferences() {
         Lora lora = new Lora(2, 3, List.of("c_attn", "c_proj"));
-        try (Policy base = open(GPT2, Policies.ONE_THREAD)) {
+        try (Policy base = open(GPT2, TestPolicies.ONE_THREAD)) {
             Pass pass = pass(base, lora);
             assertThat(pass.trained())
                     .hasSize(2 * 3 * 2 + 2)
@@ -109,7 +109,7 @@ class NetworkPolicyTest {
 
     @Test
     void concurrentPassesGiveTheSameBits() {
-        try (Policy policy = open(GPT2, Policies.ONE_THREAD)) {
+        try (Policy policy = open(GPT2, TestPolicies.ONE_THREAD)) {
             Pass alone = pass(policy);
             IntStream.range(0, 6).parallel().forEach(lane -> assertAgree(pass(policy), alone, 0));
         }
@@ -117,7 +117,7 @@ class NetworkPolicyTest {
 
     @Test
     void bfloat16IsCloseToFloat32() {
-        try (Policy wide = open(GPT2, Policies.ONE_THREAD);
+        try (Policy wide = open(GPT2, TestPolicies.ONE_THREAD);
                 Policy narrow = open(GPT2, settings(Activations.KEPT, Precision.BFLOAT16))) {
             assertThat(pass(narrow).gradient()).isNotEqualTo(pass(wide).gradient());
             assertAgree(pass(narrow), pass(wide), 0.05);
@@ -126,7 +126,7 @@ class NetworkPolicyTest {
 
     @Test
     void aSequenceBeyondTheLearnedPositionsIsRefused() {
-        try (Policy policy = open(GPT2, Policies.ONE_THREAD)) {
+        try (Policy policy = open(GPT2, TestPolicies.ONE_THREAD)) {
             assertThat(policy.score(TokenBatch.of(List.of(tokens(49)), new int[] {1}), 1)
                             .logp())
                     .hasSize(48);
@@ -149,8 +149,8 @@ class NetworkPolicyTest {
                 below[i] -= (float) (step * direction);
                 slope += direction * pass.gradient()[i];
             }
-            try (Policy upper = open.apply(Policies.source(above));
-                    Policy lower = open.apply(Policies.source(below))) {
+            try (Policy upper = open.apply(TestPolicies.source(above));
+                    Policy lower = open.apply(TestPolicies.source(below))) {
                 assertThat((loss(upper) - loss(lower)) / (2 * step))
                         .as(parameter.name())
                         .isCloseTo(slope, within(0.03 + 2e-3 * Math.abs(slope)));
@@ -189,7 +189,7 @@ class NetworkPolicyTest {
 
     private static Pass pass(Policy base, Lora lora) {
         AdapterLayout layout = AdapterLayout.of(base.shape(), lora);
-        try (Policy policy = base.adapted(lora, Policies.source(Networks.values(layout.parameters())))) {
+        try (Policy policy = base.adapted(lora, TestPolicies.source(Networks.values(layout.parameters())))) {
             return pass(policy, layout.parameters(), layout.size());
         }
     }
@@ -201,7 +201,7 @@ class NetworkPolicyTest {
         try (GradientAccumulator sum = policy.accumulator()) {
             TokenScores scores =
                     sum.add(BATCH, TEMPERATURE, any -> new TokenDerivatives(factors(0), factors(1), values));
-            return new Pass(rows(scores), Policies.floats(sum.slice(0, size)), trained);
+            return new Pass(rows(scores), TestPolicies.floats(sum.slice(0, size)), trained);
         }
     }
 

@@ -47,7 +47,7 @@ class ParameterLayoutTest {
 
     @Test
     void optionalParametersFollowTheOthersOfTheirLayer() {
-        DecoderLayout layout = new DecoderLayout(Policies.EVERYTHING);
+        DecoderLayout layout = new DecoderLayout(TestPolicies.EVERYTHING);
         assertThat(layout.layerStride()).isEqualTo(12);
         assertThat(OptionalParameter.values()).extracting(layout::indexInLayer).containsExactly(6, 7, 8, 9, 10, 11);
         assertThat(OptionalParameter.values())
@@ -78,8 +78,8 @@ class ParameterLayoutTest {
 
     @Test
     void weightsGivenInPiecesAreReadBack() {
-        float[] values = Policies.randomValues(UNTIED, 1);
-        byte[] bytes = Policies.bytes(values).array();
+        float[] values = TestPolicies.randomValues(UNTIED, 1);
+        byte[] bytes = TestPolicies.bytes(values).array();
         WeightSource pieces = sink -> {
             for (int from : List.of(500, 0, 1000)) {
                 int to = from == 1000 ? values.length : from + 500;
@@ -92,17 +92,18 @@ class ParameterLayoutTest {
         try (var manager = TorchRuntime.instance().manager(Device.cpu())) {
             FlatVector flat = new FlatVector(manager, 1, Precision.FLOAT32, values.length);
             flat.load(pieces);
-            assertThat(Policies.floats(flat.slice(0, values.length))).isEqualTo(values);
-            assertThat(Policies.floats(flat.slice(7, 9))).containsExactly(values[7], values[8]);
+            assertThat(TestPolicies.floats(flat.slice(0, values.length))).isEqualTo(values);
+            assertThat(TestPolicies.floats(flat.slice(7, 9))).containsExactly(values[7], values[8]);
         }
     }
 
     @Test
     void missingWeightsAndWeightsOutOfRangeAreRefused() {
-        assertThatThrownBy(() -> DecoderPolicy.open(UNTIED, Policies.ONE_THREAD, Policies.source(new float[5])))
+        assertThatThrownBy(() -> DecoderPolicy.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[5])))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Cannot open the policy: its source gave 5 values (must be 1256)");
-        assertThatThrownBy(() -> DecoderPolicy.open(UNTIED, Policies.ONE_THREAD, Policies.source(new float[1257])))
+        assertThatThrownBy(
+                        () -> DecoderPolicy.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[1257])))
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("Invalid range: [0, 1257)");
     }

@@ -27,13 +27,13 @@ class PrecisionTest {
     private static final int[] IDS = IntStream.range(0, 40).map(i -> i * 7 % 37).toArray();
 
     static List<DecoderShape> shapes() {
-        return List.of(PLAIN, Policies.EVERYTHING, Policies.VARIANT);
+        return List.of(PLAIN, TestPolicies.EVERYTHING, TestPolicies.VARIANT);
     }
 
     @ParameterizedTest
     @MethodSource("shapes")
     void logProbabilitiesAreNearThoseOfFloat32(DecoderShape shape) {
-        float[] full = logp(shape, Policies.ONE_THREAD);
+        float[] full = logp(shape, TestPolicies.ONE_THREAD);
         float[] half = logp(shape, HALF);
         double sum = 0;
         for (int i = 0; i < full.length; i++) {
@@ -46,7 +46,7 @@ class PrecisionTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void gradientsAreFloat32AndPointWhereThoseOfFloat32Do(DecoderShape shape) {
-        float[] full = gradient(shape, Policies.ONE_THREAD);
+        float[] full = gradient(shape, TestPolicies.ONE_THREAD);
         float[] half = gradient(shape, HALF);
         double product = 0;
         double fullNorm = 0;
@@ -67,7 +67,7 @@ class PrecisionTest {
         int[] tokens = Arrays.copyOf(prompt, 25);
         float[] drawn = new float[20];
         try (DecoderPolicy policy = open(shape, HALF);
-                Tokenizer tokenizer = Policies.goldenTokenizer();
+                Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 4, 40);
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt))) {
             session.seat(prefix, new int[] {0}, new int[] {0});
@@ -89,16 +89,16 @@ class PrecisionTest {
     void anAdapterBesideTheBaseEqualsMergedWeights() {
         Lora lora = new Lora(1, 2, List.of("v_proj", "down_proj"));
         AdapterLayout layout = AdapterLayout.of(PLAIN, lora);
-        float[] base = Policies.randomValues(PLAIN, 0.2);
+        float[] base = TestPolicies.randomValues(PLAIN, 0.2);
         float[] adapter = new float[(int) layout.size()];
         for (int i = 0; i < adapter.length; i++) {
             adapter[i] = 0.3f * (float) Math.sin(i);
         }
         TokenBatch batch = TokenBatch.of(List.of(IDS), new int[] {1});
-        try (DecoderPolicy frozen = DecoderPolicy.open(PLAIN, Policies.ONE_THREAD, Policies.source(base));
-                DecoderPolicy adapted = frozen.adapted(lora, Policies.source(adapter));
+        try (DecoderPolicy frozen = DecoderPolicy.open(PLAIN, TestPolicies.ONE_THREAD, TestPolicies.source(base));
+                DecoderPolicy adapted = frozen.adapted(lora, TestPolicies.source(adapter));
                 DecoderPolicy expected = DecoderPolicy.open(
-                        PLAIN, Policies.ONE_THREAD, Policies.source(merged(base, adapter, layout.cuts())))) {
+                        PLAIN, TestPolicies.ONE_THREAD, TestPolicies.source(merged(base, adapter, layout.cuts())))) {
             assertThat(adapted.score(batch, 1).logp())
                     .containsExactly(expected.score(batch, 1).logp(), within(2e-5f))
                     .isNotEqualTo(frozen.score(batch, 1).logp());
@@ -137,12 +137,12 @@ class PrecisionTest {
                     return new TokenDerivatives(ones, new float[batch.scored()]);
                 });
             }
-            return Policies.floats(sum.slice(0, policy.layout().size()));
+            return TestPolicies.floats(sum.slice(0, policy.layout().size()));
         }
     }
 
     private static DecoderPolicy open(DecoderShape shape, ComputeSettings settings) {
-        return open(shape, Policies.randomValues(shape, 0.2), settings);
+        return open(shape, TestPolicies.randomValues(shape, 0.2), settings);
     }
 
     private static DecoderPolicy open(DecoderShape shape, float[] values, ComputeSettings settings) {

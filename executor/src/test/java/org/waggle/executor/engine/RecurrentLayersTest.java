@@ -78,14 +78,16 @@ class RecurrentLayersTest {
     private static Pass pass(ModelShape shape, Activations activations, List<TokenBatch> batches) {
         ComputeSettings settings = new ComputeSettings(OptionalInt.empty(), 1, 1, 64, activations, Precision.FLOAT32);
         try (Policy policy = shape.open(
-                        settings, Policies.source(Networks.values(shape.layout().parameters())));
+                        settings,
+                        TestPolicies.source(Networks.values(shape.layout().parameters())));
                 GradientAccumulator sum = policy.accumulator()) {
             double[] logp = batches.stream()
                     .map(batch ->
                             sum.add(batch, 1, scores -> ones(batch.scored())).logp())
                     .flatMapToDouble(row -> IntStream.range(0, row.length).mapToDouble(i -> row[i]))
                     .toArray();
-            return new Pass(logp, Policies.floats(sum.slice(0, shape.layout().size())));
+            return new Pass(
+                    logp, TestPolicies.floats(sum.slice(0, shape.layout().size())));
         }
     }
 

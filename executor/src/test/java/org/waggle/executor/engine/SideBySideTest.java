@@ -32,7 +32,7 @@ class SideBySideTest {
 
     @Test
     void repeatedCallsGiveTheSameBits() {
-        try (DecoderPolicy policy = Policies.random(SHAPE, 0.2)) {
+        try (DecoderPolicy policy = TestPolicies.random(SHAPE, 0.2)) {
             Outcome first = work(policy);
             for (int round = 0; round < ROUNDS; round++) {
                 assertThat(work(policy).sameBitsAs(first)).as("round %d", round).isTrue();
@@ -42,7 +42,7 @@ class SideBySideTest {
 
     @Test
     void twoThreadsTrainAndGenerateSideBySideWithTheBitsOfOne() throws Exception {
-        try (DecoderPolicy policy = Policies.random(SHAPE, 0.2)) {
+        try (DecoderPolicy policy = TestPolicies.random(SHAPE, 0.2)) {
             Outcome alone = work(policy);
             for (Outcome outcome : together(() -> work(policy))) {
                 assertThat(outcome.sameBitsAs(alone)).isTrue();
@@ -53,10 +53,10 @@ class SideBySideTest {
     @Test
     void anotherPolicyOfTheSameWeightsGivesTheSameBits() {
         Outcome first;
-        try (DecoderPolicy policy = Policies.random(SHAPE, 0.2)) {
+        try (DecoderPolicy policy = TestPolicies.random(SHAPE, 0.2)) {
             first = work(policy);
         }
-        try (DecoderPolicy policy = Policies.random(SHAPE, 0.2)) {
+        try (DecoderPolicy policy = TestPolicies.random(SHAPE, 0.2)) {
             assertThat(work(policy).sameBitsAs(first)).isTrue();
         }
     }
@@ -84,14 +84,14 @@ class SideBySideTest {
         try (GradientAccumulator sum = policy.accumulator()) {
             TokenScores scores = sum.add(batch, 1, seen -> new TokenDerivatives(seen.entropy(), seen.logp()));
             sum.add(batch, 1, seen -> new TokenDerivatives(seen.logp(), seen.logp()));
-            return new Outcome(Policies.floats(sum.slice(0, policy.layout().size())), scores.logp(), draws(policy));
+            return new Outcome(TestPolicies.floats(sum.slice(0, policy.layout().size())), scores.logp(), draws(policy));
         }
     }
 
     private static List<String> draws(DecoderPolicy policy) {
         SamplingSettings settings = new SamplingSettings(1, 0, 0.95, 0, 16);
         int[] slots = IntStream.range(0, 8).toArray();
-        try (Tokenizer tokenizer = Policies.goldenTokenizer();
+        try (Tokenizer tokenizer = TestPolicies.goldenTokenizer();
                 CachedDecoding session = CachedDecoding.open(policy, tokenizer, 8, 64);
                 DecodingSession.Prefix prefix = session.prefill(List.of(sequence(1), sequence(2)))) {
             session.seat(prefix, new int[] {0, 0, 0, 0, 1, 1, 1, 1}, slots);

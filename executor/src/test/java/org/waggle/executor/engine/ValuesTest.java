@@ -11,7 +11,7 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 /** What a judge says of texts, and how that changes with its weights. */
 class ValuesTest {
     private static final DecoderShape JUDGE =
-            Policies.EVERYTHING.asClassifier(2).withValueBias();
+            TestPolicies.EVERYTHING.asClassifier(2).withValueBias();
     private static final double STEP = 4e-3;
 
     private static TokenBatch batch() {
@@ -22,7 +22,7 @@ class ValuesTest {
 
     /** A loss of both values: Σ_i i v1_i - v2_i². */
     private static double loss(float[] weights) {
-        try (DecoderPolicy judge = DecoderPolicy.open(JUDGE, Policies.ONE_THREAD, Policies.source(weights))) {
+        try (DecoderPolicy judge = DecoderPolicy.open(JUDGE, TestPolicies.ONE_THREAD, TestPolicies.source(weights))) {
             float[][] values = judge.score(batch(), 1).values();
             double loss = 0;
             for (int i = 0; i < values[0].length; i++) {
@@ -38,7 +38,7 @@ class ValuesTest {
                 .extracting(ParameterLayout.Parameter::name)
                 .contains(ParameterLayout.VALUES)
                 .doesNotContain(ParameterLayout.HEAD);
-        try (DecoderPolicy judge = Policies.random(JUDGE, 0.4)) {
+        try (DecoderPolicy judge = TestPolicies.random(JUDGE, 0.4)) {
             TokenScores scores = judge.score(batch(), 1);
             assertThat(scores.logp()).containsOnly(0f);
             assertThat(scores.values()).hasDimensions(2, batch().scored());
@@ -48,7 +48,7 @@ class ValuesTest {
 
     @Test
     void theGradientOfEveryParameterIsThatOfFiniteDifferences() {
-        float[] weights = Policies.randomValues(JUDGE, 0.4);
+        float[] weights = TestPolicies.randomValues(JUDGE, 0.4);
         float[] gradient = gradient(weights);
         for (ParameterLayout.Parameter parameter : JUDGE.layout().parameters()) {
             int from = (int) parameter.offset();
@@ -79,27 +79,27 @@ class ValuesTest {
         ParameterLayout.Parameter head =
                 layout.parameters().get(layout.parameters().size() - 2);
         assertThat(head.name()).isEqualTo("base_model.model.score.weight");
-        float[] weights = Policies.randomValues(JUDGE, 0.4);
+        float[] weights = TestPolicies.randomValues(JUDGE, 0.4);
         float[] adapter = new float[(int) layout.size()];
         int own = (int) (layout.size() - head.offset());
         System.arraycopy(weights, weights.length - own, adapter, adapter.length - own, own);
         float[] without = weights.clone();
         Arrays.fill(without, weights.length - own, weights.length, 5);
-        try (DecoderPolicy base = DecoderPolicy.open(JUDGE, Policies.ONE_THREAD, Policies.source(without));
-                DecoderPolicy judge = base.adapted(lora, Policies.source(adapter));
+        try (DecoderPolicy base = DecoderPolicy.open(JUDGE, TestPolicies.ONE_THREAD, TestPolicies.source(without));
+                DecoderPolicy judge = base.adapted(lora, TestPolicies.source(adapter));
                 GradientAccumulator sum = judge.accumulator()) {
             float[] whole = gradient(weights);
             sum.add(batch(), 1, ValuesTest::slopes);
-            assertThat(Policies.floats(sum.slice(head.offset(), layout.size())))
+            assertThat(TestPolicies.floats(sum.slice(head.offset(), layout.size())))
                     .containsExactly(Arrays.copyOfRange(whole, whole.length - own, whole.length));
         }
     }
 
     private static float[] gradient(float[] weights) {
-        try (DecoderPolicy judge = DecoderPolicy.open(JUDGE, Policies.ONE_THREAD, Policies.source(weights));
+        try (DecoderPolicy judge = DecoderPolicy.open(JUDGE, TestPolicies.ONE_THREAD, TestPolicies.source(weights));
                 GradientAccumulator sum = judge.accumulator()) {
             sum.add(batch(), 1, ValuesTest::slopes);
-            return Policies.floats(sum.slice(0, JUDGE.layout().size()));
+            return TestPolicies.floats(sum.slice(0, JUDGE.layout().size()));
         }
     }
 

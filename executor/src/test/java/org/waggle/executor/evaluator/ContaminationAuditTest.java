@@ -31,14 +31,14 @@ class ContaminationAuditTest {
                 "0.99, \"Natalia sold clips to 48 of her\", \"  friends.\""
             })
     void aQuestionIsCutBetweenWords(double share, String beginning, String rest) {
-        assertThat(CutQuestion.of(QUESTION, share)).isEqualTo(new CutQuestion(beginning, rest));
+        assertThat(SplitQuestion.of(QUESTION, share)).isEqualTo(new SplitQuestion(beginning, rest));
     }
 
     @Test
     void withoutSpacesItIsCutBetweenCharacters() {
-        assertThat(CutQuestion.of("12+345=", 0.5)).isEqualTo(new CutQuestion("12+", "345="));
-        assertThat(CutQuestion.of("一共有多少个🍎？", 0.9)).isEqualTo(new CutQuestion("一共有多少个🍎", "？"));
-        assertThat(CutQuestion.of("7", 0.6)).isEqualTo(new CutQuestion("7", ""));
+        assertThat(SplitQuestion.of("12+345=", 0.5)).isEqualTo(new SplitQuestion("12+", "345="));
+        assertThat(SplitQuestion.of("一共有多少个🍎？", 0.9)).isEqualTo(new SplitQuestion("一共有多少个🍎", "？"));
+        assertThat(SplitQuestion.of("7", 0.6)).isEqualTo(new SplitQuestion("7", ""));
     }
 
     private static ScoredGroup group(Problem problem, String text, double score) {

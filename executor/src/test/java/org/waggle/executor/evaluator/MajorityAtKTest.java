@@ -12,7 +12,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.executor.Examples;
-import org.waggle.executor.evaluator.MajorityVote.Answer;
+import org.waggle.executor.evaluator.MajorityVoteEstimator.Answer;
 
 class MajorityAtKTest {
     private static MajorityAtK evaluator(int samples, String answer, Integer... k) {
@@ -56,7 +56,7 @@ class MajorityAtKTest {
         // Of 2, 2, 3 there are three pairs: {2, 2} elects 2, the two {2, 3} are ties.
         assertThat(measure(evaluator(3, ".*", 2), "2", "2", "3").get("maj@2")).isCloseTo(2.0 / 3, within(1e-12));
         // Of 2, 2, 2, 3, 3 there are ten triples; those with at least two 2s are 1 + 3 · 2 = 7.
-        assertThat(new MajorityVote(5, List.of(new Answer(3, true), new Answer(2, false))).correct(3))
+        assertThat(new MajorityVoteEstimator(5, List.of(new Answer(3, true), new Answer(2, false))).correct(3))
                 .isCloseTo(0.7, within(1e-12));
     }
 

@@ -68,7 +68,7 @@ class ChatRowsTest {
 
     private static String sft(Prompts prompts, Problem problem, String completion) {
         prompts.validate(problem);
-        return trained(new Replies(prompts).conversation(problem, completion));
+        return trained(new CompletionEncoder(prompts).conversation(problem, completion));
     }
 
     @Test
@@ -174,7 +174,7 @@ class ChatRowsTest {
     void aPairKeepsItsToolCallsAndTheTemplatesTailIfItsRowDoes() {
         Map<String, String> extra =
                 new TreeMap<>(Map.of(ReservedExtra.CHOSEN, CALL, ReservedExtra.REJECTED, CALL.replace(":1", ":0")));
-        Replies replies = new Replies(prompts(TOOLS));
+        CompletionEncoder replies = new CompletionEncoder(prompts(TOOLS));
 
         assertThat(replies.pair(problem(TURN, extra), new Preference("", "")))
                 .map(ChatRowsTest::trained)
@@ -189,7 +189,7 @@ class ChatRowsTest {
     void listedStepsMayRepeatAndContainTheSeparator() {
         int[] tokens = TOKENIZER.encode("x\n1\n2\n2\n2");
 
-        assertThat(IntStream.of(Steps.locate(TOKENIZER, tokens, List.of("1\n2", "2", "2")))
+        assertThat(IntStream.of(ReasoningSteps.locate(TOKENIZER, tokens, List.of("1\n2", "2", "2")))
                         .mapToObj(end -> TOKENIZER.decode(Arrays.copyOf(tokens, end))))
                 .containsExactly("x\n1\n2", "x\n1\n2\n2", "x\n1\n2\n2\n2");
     }

@@ -17,14 +17,14 @@ import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.swarm.External;
 import org.waggle.executor.swarm.OffPolicy;
+import org.waggle.executor.swarm.OffPolicyCorrection;
 
 class ItemWorkerTest {
     private static final AdvantageEstimator PLUS = (SequenceAdvantage) rewards -> rewards;
     private static final AdvantageEstimator MINUS =
             (SequenceAdvantage) rewards -> new double[] {-rewards[0], -rewards[1]};
-    private static final External EXTERNAL = new External(new OffPolicy.None());
+    private static final OffPolicyCorrection EXTERNAL = new OffPolicyCorrection(new OffPolicy.None());
     private static final ItemWorker WORKER = new ItemWorker(List.of(guarded(PLUS), guarded(MINUS)), EXTERNAL);
 
     private static Guarded<AdvantageEstimator> guarded(AdvantageEstimator estimator) {

@@ -17,7 +17,7 @@ class LabelledStepsTest {
         CharacterTokenizer characters = new CharacterTokenizer("0123456789+=;\n");
         try (Tokenizer tokenizer = Tokenizer.of(characters.rules(), characters.config(99))) {
             int[] tokens = tokenizer.encodeSequence(text);
-            return new Steps(separator).ends(tokenizer, tokens, tokens.length);
+            return new ReasoningSteps(separator).ends(tokenizer, tokens, tokens.length);
         }
     }
 
@@ -31,7 +31,7 @@ class LabelledStepsTest {
     @Test
     void blankStepsAreNone() {
         assertThat(ends(";", ";1;;2;")).containsExactly(2, 6);
-        assertThat(new Steps(";").count(";;")).isEqualTo(1);
+        assertThat(new ReasoningSteps(";").count(";;")).isEqualTo(1);
         assertThat(ends(";", ";;")).containsExactly(2);
     }
 

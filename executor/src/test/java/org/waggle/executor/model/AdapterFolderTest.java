@@ -43,8 +43,8 @@ class AdapterFolderTest {
 
     @BeforeEach
     void copyAnAdapterAndItsBase() throws IOException {
-        base = Golden.copy("models/qwen3", folder);
-        adapter = Golden.copy("lora-qwen3", folder);
+        base = GoldenModels.copy("models/qwen3", folder);
+        adapter = GoldenModels.copy("lora-qwen3", folder);
     }
 
     @ParameterizedTest

@@ -47,14 +47,14 @@ class HostileModelTest {
 
     @Test
     void whateverIsDamagedOfAModelIsReadOrRefusedWithOneMessage() throws IOException {
-        Path model = Golden.copy("models/qwen2", folder);
+        Path model = GoldenModels.copy("models/qwen2", folder);
         assertThat(refused(model, MUTATIONS)).isBetween(MUTATIONS / 4, MUTATIONS);
     }
 
     @Test
     void whateverIsDamagedOfAnAdapterIsReadOrRefusedWithOneMessage() throws IOException {
-        Golden.copy("models/qwen3", folder);
-        Path adapter = Golden.copy("lora-qwen3", folder);
+        GoldenModels.copy("models/qwen3", folder);
+        Path adapter = GoldenModels.copy("lora-qwen3", folder);
         assertThat(isRefused(adapter, "intact")).isFalse();
         int mutations = MUTATIONS / 4;
         assertThat(refused(adapter, mutations)).isBetween(mutations / 4, mutations);
@@ -69,7 +69,7 @@ class HostileModelTest {
         "elsewhere, relative to the working directory or next to the adapter"
     })
     void anAdapterOfNoModelIsRefused(String base, String message) throws IOException {
-        Path adapter = Golden.copy("lora-qwen3", folder);
+        Path adapter = GoldenModels.copy("lora-qwen3", folder);
         Path config = adapter.resolve(AdapterConfig.FILE);
         ObjectNode changed = (ObjectNode) new ObjectMapper().readTree(config.toFile());
         Files.writeString(config, changed.put("base_model_name_or_path", base).toString());
@@ -128,7 +128,7 @@ class HostileModelTest {
 
     @Test
     void aHeadBesideTiedEmbeddingsIsRefused() throws IOException {
-        Path model = Golden.copy("models/qwen3", folder);
+        Path model = GoldenModels.copy("models/qwen3", folder);
         Path config = model.resolve("config.json");
         Files.writeString(
                 config,

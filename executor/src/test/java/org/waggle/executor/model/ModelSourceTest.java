@@ -53,7 +53,7 @@ class ModelSourceTest {
 
     @BeforeEach
     void publishAModel() throws IOException {
-        Files.move(Golden.copy("models/qwen3", hub), hub.resolve("qwen3"));
+        Files.move(GoldenModels.copy("models/qwen3", hub), hub.resolve("qwen3"));
         script("hf", HF);
         Files.createFile(hub.resolve("calls"));
         environment.putAll(Map.of("HUB", hub.toString(), "PATH", home.toString(), "HF_HOME", home.toString()));
@@ -164,7 +164,7 @@ class ModelSourceTest {
 
     @Test
     void aPinnedAdapterKeepsItsBaseOnAnotherMachine() throws IOException {
-        Path config = Golden.copy("lora-qwen3", hub).resolve(AdapterConfig.FILE);
+        Path config = GoldenModels.copy("lora-qwen3", hub).resolve(AdapterConfig.FILE);
         Files.writeString(
                 config, Files.readString(config).replaceFirst("(name_or_path\" ?: )\"[^\"]*", "$1\"acme/qwen3"));
         open("acme/lora-qwen3");

@@ -35,7 +35,7 @@ class QuantizedModelsTest {
 
     @Test
     void linearLayersAreQuantizedHoweverTheyAreRead() throws IOException {
-        Model plain = read(Golden.copy("models/qwen3", folder));
+        Model plain = read(GoldenModels.copy("models/qwen3", folder));
         Model model = QuantizedModels.of(plain, Quantization.NF4);
         int size = (int) model.spec().parameters();
         float[] original = plain.base().read(0, size);
@@ -59,7 +59,7 @@ class QuantizedModelsTest {
 
     @Test
     void evaluationLeavesQuantizedWeightsOutOfTheFloat32State() throws IOException {
-        Model plain = read(Golden.copy("models/qwen3", folder));
+        Model plain = read(GoldenModels.copy("models/qwen3", folder));
 
         ModelSpec spec = QuantizedModels.forEvaluation(QuantizedModels.of(plain, Quantization.NF4), STORAGE)
                 .spec();
@@ -94,7 +94,7 @@ class QuantizedModelsTest {
         for (Path gguf : List.of(Files.createFile(folder.resolve("model-Q4_K_M.gguf")), folder)) {
             assertThatThrownBy(() -> read(gguf)).hasMessageContaining("the GGUF format is not supported (use the");
         }
-        Path model = Golden.copy("models/qwen3", folder);
+        Path model = GoldenModels.copy("models/qwen3", folder);
         Files.createFile(model.resolve("converted.gguf"));
         assertThat(read(model).spec().quantization()).isEqualTo(Quantization.NONE);
         Files.createFile(model.resolve("hf_quant_config.json"));

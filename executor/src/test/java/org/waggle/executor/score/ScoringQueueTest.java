@@ -23,9 +23,9 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.Examples;
 import org.waggle.executor.evaluator.ByColumn;
+import org.waggle.executor.evaluator.CombinedEvaluator;
 import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.evaluator.PassAtK;
-import org.waggle.executor.evaluator.Together;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.reward.Inverted;
 
@@ -104,7 +104,7 @@ class ScoringQueueTest {
                     calls.add(name);
                     return Scores.of(1);
                 }));
-        Evaluator both = new Together(List.of(
+        Evaluator both = new CombinedEvaluator(List.of(
                 new ByColumn("kind", List.of("x"), new Greedy(1, "a", 1, 1, List.of())),
                 new PassAtK(1, 1, List.of(1), "c", 1, new SamplingSettings(1, 0, 1, 0, 1))));
         new EvaluationWorker(new Guarded<>("evaluator", both, 60), channels(rewards)).measure(groups(1));

@@ -13,7 +13,14 @@ import org.waggle.common.data.Split;
 class DatasetTest {
     private static Dataset dataset(Map<String, String> columns, Map<String, String> extract, double share) {
         return new Dataset(
-                "data", DataFormat.PARQUET, columns, extract, new HeldOut.Share(share), 8, Unfit.DROP, Unfit.REFUSE);
+                "data",
+                DataFormat.PARQUET,
+                columns,
+                extract,
+                new HeldOut.Share(share),
+                8,
+                BadRowAction.DROP,
+                BadRowAction.REFUSE);
     }
 
     private static Dataset dataset(String... names) {
@@ -80,8 +87,8 @@ class DatasetTest {
                         Map.of(),
                         new HeldOut.Share(0),
                         8,
-                        Unfit.DROP,
-                        Unfit.DROP))
+                        BadRowAction.DROP,
+                        BadRowAction.DROP))
                 .hasMessage("Invalid path: '' (must name files)");
         assertThatThrownBy(() -> new Dataset(
                         "x",
@@ -90,8 +97,8 @@ class DatasetTest {
                         Map.of(),
                         new HeldOut.Share(0),
                         -1,
-                        Unfit.DROP,
-                        Unfit.DROP))
+                        BadRowAction.DROP,
+                        BadRowAction.DROP))
                 .hasMessage("Invalid max-tokens: -1 (must be >= 1, or 0 for no limit)");
     }
 

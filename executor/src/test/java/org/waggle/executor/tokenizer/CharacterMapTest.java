@@ -56,7 +56,7 @@ class CharacterMapTest {
 
     private static Tokenizer tokenizer(byte[] table) {
         CharacterTokenizer files = new CharacterTokenizer("abé");
-        ObjectNode rules = (ObjectNode) Json.tree(files.rules(), Tokenizer.RULES_FILE);
+        ObjectNode rules = (ObjectNode) UntrustedJson.tree(files.rules(), Tokenizer.RULES_FILE);
         rules.putObject("normalizer")
                 .put("type", "Precompiled")
                 .put("precompiled_charsmap", Base64.getEncoder().encodeToString(table));

@@ -205,7 +205,7 @@ class TurnParserTest {
                 text -> "[TOOL_CALLS]echo[ARGS]" + Json.line(Map.of("a", text)),
                 new MarkedJson(),
                 text -> "<|tool_call|>[" + json.apply(text) + "]<|/tool_call|>",
-                new PythonCalls(),
+                new PythonicCalls(),
                 text -> "<function_calls>echo(a=" + Json.line(text) + ")</function_calls>",
                 new GemmaCalls(),
                 text -> "<start_function_call>call:echo{a:<escape>" + text + "<escape>}<end_function_call>",

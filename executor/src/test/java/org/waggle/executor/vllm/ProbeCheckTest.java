@@ -10,10 +10,10 @@ import org.waggle.common.recipe.AdapterRecipe;
 class ProbeCheckTest {
     private static final AdapterRecipe LORA = new AdapterRecipe.Lora(16, 16, List.of("q_proj"));
     private static final float[] INITIAL = {-2};
-    private static final Probe UPDATED = new Probe(new int[] {1, 2}, new float[] {-1.9f});
+    private static final VersionProbe UPDATED = new VersionProbe(new int[] {1, 2}, new float[] {-1.9f});
 
     private static ProbeCheck afterAnExactFirstProbe(Precision precision, AdapterRecipe adapter) {
-        return ProbeCheck.of(0, precision, adapter).after(new Probe(new int[] {1, 2}, INITIAL), INITIAL);
+        return ProbeCheck.of(0, precision, adapter).after(new VersionProbe(new int[] {1, 2}, INITIAL), INITIAL);
     }
 
     @Test

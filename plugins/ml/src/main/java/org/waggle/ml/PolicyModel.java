@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.run.SamplerSpec;
-import org.waggle.driver.table.Draws;
+import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TrainedColumns;
 
@@ -307,7 +307,7 @@ public final class PolicyModel extends SamplingParams implements DefaultParamsWr
         TableModel model = opened.in(getOrDefault(precision())).quantized(getOrDefault(quantization()));
         String input = input(table.schema());
         String output = output(table.schema());
-        Draws draws = draws();
+        RowSampling draws = draws();
         if (hasEnvironment()) {
             return model.played(
                     table.toDF(), input, output, sampling(model.episodeTokens()), draws, getOrDefault(environment));

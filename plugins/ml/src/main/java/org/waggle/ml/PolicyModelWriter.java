@@ -12,7 +12,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.table.Hints;
+import org.waggle.driver.table.InferenceHints;
 import org.waggle.driver.table.RunTables;
 import org.waggle.driver.table.TableModel;
 import org.waggle.executor.model.Model;
@@ -70,7 +70,7 @@ final class PolicyModelWriter extends MLWriter {
         }
         replace(storage, target);
         if (replacesBase) {
-            Hints.print(
+            InferenceHints.print(
                     "%s was the adapter's base model, and now holds their merge; loading %s again would apply the adapter twice"
                             .formatted(Storage.shown(target), model.getOrDefault(model.source())));
             model.readFrom(storage, target);

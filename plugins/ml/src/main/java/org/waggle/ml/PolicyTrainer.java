@@ -21,7 +21,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.driver.spark.Versions;
-import org.waggle.driver.table.Draws;
+import org.waggle.driver.table.RowSampling;
 import org.waggle.driver.table.TableModel;
 import org.waggle.driver.table.TableTraining;
 import org.waggle.driver.table.TrainedColumns;
@@ -248,7 +248,7 @@ public final class PolicyTrainer extends Estimator<PolicyModel> implements Defau
         String output = getOrDefault(outputCol);
         return getOrDefault(inputCol).isEmpty()
                 ? schema.add(output, DataTypes.StringType).add(output + TableModel.REASON, DataTypes.StringType)
-                : TableModel.answeredSchema(schema, getOrDefault(inputCol), output, Draws.one(0));
+                : TableModel.answeredSchema(schema, getOrDefault(inputCol), output, RowSampling.one(0));
     }
 
     @Override

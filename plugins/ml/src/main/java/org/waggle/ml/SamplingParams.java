@@ -8,7 +8,7 @@ import org.apache.spark.ml.param.Param;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.spark.Versions;
-import org.waggle.driver.table.Draws;
+import org.waggle.driver.table.RowSampling;
 
 /** The params that control how a {@link PolicyModel} samples. */
 public abstract sealed class SamplingParams extends Model<PolicyModel> permits PolicyModel {
@@ -142,8 +142,8 @@ public abstract sealed class SamplingParams extends Model<PolicyModel> permits P
         return quantization;
     }
 
-    final Draws draws() {
-        return new Draws((Long) getOrDefault(seed), getOrDefault(seedCol), (Integer) getOrDefault(n), isSet(n));
+    final RowSampling draws() {
+        return new RowSampling((Long) getOrDefault(seed), getOrDefault(seedCol), (Integer) getOrDefault(n), isSet(n));
     }
 
     final boolean hasSampler() {

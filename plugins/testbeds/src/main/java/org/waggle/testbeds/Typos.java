@@ -40,7 +40,7 @@ public record Typos(
 
         @Default("0.1") @Doc("Fraction of words to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
 
     /** Validates the settings. */
     public Typos {
@@ -51,7 +51,7 @@ public record Typos(
                 "must have at least 2 ASCII letters or digits, without duplicates");
         Check.that(length >= 2 && length <= 99, "length", length, "must be from 2 to 99");
         PromptTemplate.check(prompt, "word");
-        DrawnTask.check(heldOut, heldOutShare, demonstrationNoise);
+        SampledTask.check(heldOut, heldOutShare, demonstrationNoise);
     }
 
     @Override

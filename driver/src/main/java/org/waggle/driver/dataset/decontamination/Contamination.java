@@ -16,8 +16,8 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
-import org.waggle.driver.dataset.validation.Examined;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.task.Decontamination;
 
 /**
@@ -41,18 +41,20 @@ public record Contamination(Decontamination.NGrams settings) {
     /**
      * Returns the rows, with problems that leak held-out questions marked as contaminated.
      *
-     * @param rows rows in the schema of {@link Examined}
+     * @param rows rows in the schema of {@link ValidatedRows}
      * @param heldOut the held-out questions, in the same schema
      */
     public Dataset<Row> marked(Dataset<Row> rows, Dataset<Row> heldOut) {
-        Dataset<Row> named = rows.withColumn(RowGrams.PROBLEM, xxhash64(col(Examined.QUESTION), col(Examined.CONTENT)));
+        Dataset<Row> named =
+                rows.withColumn(RowGrams.PROBLEM, xxhash64(col(ValidatedRows.QUESTION), col(ValidatedRows.CONTENT)));
         Dataset<Row> leaked = leaked(named, telling(heldOut)).withColumn(LEAKED, lit(true));
-        Column isLeaked =
-                col(Examined.FATE).isin(Fate.TRAIN.name(), Fate.NEGATIVE.name()).and(col(LEAKED));
+        Column isLeaked = col(ValidatedRows.FATE)
+                .isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name())
+                .and(col(LEAKED));
         return named.join(leaked, new String[] {RowGrams.PROBLEM}, "left")
                 .withColumn(
-                        Examined.FATE,
-                        when(isLeaked, lit(Fate.CONTAMINATED.name())).otherwise(col(Examined.FATE)))
+                        ValidatedRows.FATE,
+                        when(isLeaked, lit(RowStatus.CONTAMINATED.name())).otherwise(col(ValidatedRows.FATE)))
                 .drop(RowGrams.PROBLEM, LEAKED);
     }
 
@@ -69,7 +71,7 @@ public record Contamination(Decontamination.NGrams settings) {
     /** Returns the ids of the problems that cover too much of any question. */
     private Dataset<Row> leaked(Dataset<Row> rows, Dataset<Row> telling) {
         Dataset<Row> lengths = telling.groupBy(RowGrams.ASKED).agg(tokens().as(LENGTH));
-        return rows.where(col(Examined.FATE).isin(Fate.TRAIN.name(), Fate.NEGATIVE.name()))
+        return rows.where(col(ValidatedRows.FATE).isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name()))
                 .flatMap(new RowGrams.OfProblem(grams()), Encoders.row(RowGrams.OfProblem.SCHEMA))
                 .join(telling, RowGrams.GRAM)
                 .groupBy(RowGrams.PROBLEM, RowGrams.ASKED)

@@ -11,11 +11,11 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.data.Problem;
-import org.waggle.driver.dataset.format.Messages;
-import org.waggle.driver.dataset.validation.Examined;
+import org.waggle.driver.dataset.format.RowMessages;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.executor.task.RowTask;
 
-/** The n-grams of {@link Examined} rows. */
+/** The n-grams of {@link ValidatedRows} rows. */
 final class RowGrams {
     /** Hash of an n-gram. */
     static final String GRAM = "gram";
@@ -40,9 +40,9 @@ final class RowGrams {
 
         @Override
         public Iterator<Row> call(Row row) {
-            List<Long> found = grams.ofQuestion(Examined.problem(row).prompt());
+            List<Long> found = grams.ofQuestion(ValidatedRows.problem(row).prompt());
             return IntStream.range(0, found.size())
-                    .mapToObj(place -> RowFactory.create(row.getAs(Examined.QUESTION), found.get(place), place))
+                    .mapToObj(place -> RowFactory.create(row.getAs(ValidatedRows.QUESTION), found.get(place), place))
                     .iterator();
         }
     }
@@ -56,9 +56,9 @@ final class RowGrams {
 
         @Override
         public Iterator<Row> call(Row row) {
-            Problem problem = Examined.problem(row);
+            Problem problem = ValidatedRows.problem(row);
             Stream<String> others = Stream.of(
-                            Messages.contents(problem.chat()).stream(),
+                            RowMessages.contents(problem.chat()).stream(),
                             Stream.of(problem.answer()),
                             REPLIES.stream().map(problem.extra()::get).filter(Objects::nonNull))
                     .flatMap(texts -> texts);

@@ -16,7 +16,7 @@ import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -43,23 +43,23 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     }
 
     private static AnswerChoices ofColumn(RoleValues row) throws BadRow {
-        JsonNode value = Values.parsed(row.value(RowTask.CHOICES));
+        JsonNode value = RowValues.parsed(row.value(RowTask.CHOICES));
         if (value.path("text").isArray()) {
             return of(
                     Json.elements(value.path("text")),
                     Json.elements(value.path("label")).map(JsonNode::asText));
         }
         if (value.isObject()) {
-            List<String> keys = Values.names(value).stream()
+            List<String> keys = RowValues.names(value).stream()
                     .filter(value::hasNonNull)
                     .sorted()
                     .toList();
             return of(keys.stream().map(value::path), keys.stream());
         }
-        if (!value.isArray() && !Values.isEmpty(value)) {
+        if (!value.isArray() && !RowValues.isEmpty(value)) {
             throw new BadRow(
                     "column '%s' is %s (must be a list of choices, in CSV as JSON)",
-                    row.column(RowTask.CHOICES), Values.kind(value));
+                    row.column(RowTask.CHOICES), RowValues.kind(value));
         }
         return of(
                 Json.elements(value).map(item -> item.has("text") ? item.path("text") : item),
@@ -69,7 +69,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
     private static AnswerChoices ofColumns(RoleValues row) throws BadRow {
         Map<String, JsonNode> choices = new TreeMap<>();
         for (String role : row.settings().columns().keySet()) {
-            if (role.startsWith(RowTask.CHOICE) && !Values.isEmpty(row.value(role))) {
+            if (role.startsWith(RowTask.CHOICE) && !RowValues.isEmpty(row.value(role))) {
                 choices.put(role.substring(RowTask.CHOICE.length()), row.value(role));
             }
         }
@@ -87,7 +87,7 @@ record AnswerChoices(List<String> texts, List<String> labels) {
 
     private static AnswerChoices of(Stream<JsonNode> texts, Stream<String> labels) {
         return new AnswerChoices(
-                texts.map(text -> Values.shown(text).strip()).toList(),
+                texts.map(text -> RowValues.shown(text).strip()).toList(),
                 labels.map(label -> label.toLowerCase(Locale.ROOT)).toList());
     }
 

@@ -32,7 +32,7 @@ final class ChatColumn {
             // A column for the rewards that happens to have this name.
             return plain;
         }
-        String question = Messages.question(Messages.of(conversation, RowTask.MESSAGES));
+        String question = RowMessages.question(RowMessages.of(conversation, RowTask.MESSAGES));
         Problem recorded = new Problem(plain.id(), question, new Chat(json), plain.answer(), extra);
         Chat chat = Rephrased.of(recorded, plain.prompt()).chat();
         return new Problem(Fingerprint.question(chat.json()).name(), plain.prompt(), chat, plain.answer(), extra);

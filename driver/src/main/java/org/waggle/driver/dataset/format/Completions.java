@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /** The completion, chosen and rejected values of one row, each as a list of messages. */
@@ -44,18 +44,18 @@ final class Completions {
         // Beside a text prompt, a completion that looks like JSON messages may be just what the model should write.
         boolean mayBeJson = !row.has(RowTask.PROMPT) || (PAIR.contains(role) && !row.has(RowTask.CHAT));
         if (value.isObject()) {
-            byRole.put(role, List.of(Messages.converted(value.deepCopy(), row.column(role))));
-        } else if (value.isArray() || (mayBeJson && Messages.isConversation(value))) {
+            byRole.put(role, List.of(RowMessages.converted(value.deepCopy(), row.column(role))));
+        } else if (value.isArray() || (mayBeJson && RowMessages.isConversation(value))) {
             byRole.put(
                     role,
-                    Json.elements(Messages.of(row.json(), row.column(role))).toList());
-        } else if (!Values.isEmpty(value)) {
+                    Json.elements(RowMessages.of(row.json(), row.column(role))).toList());
+        } else if (!RowValues.isEmpty(value)) {
             setText(role, value.asText());
         }
     }
 
     private void setText(String role, String text) {
-        byRole.put(role, List.of(Messages.message(Messages.ASSISTANT, text)));
+        byRole.put(role, List.of(RowMessages.message(RowMessages.ASSISTANT, text)));
     }
 
     void setPair(String chosen, String rejected) {
@@ -71,27 +71,29 @@ final class Completions {
     void strip() {
         byRole.values().stream()
                 .flatMap(List::stream)
-                .filter(message -> message.path(Messages.CONTENT).isTextual())
+                .filter(message -> message.path(RowMessages.CONTENT).isTextual())
                 .forEach(message -> ((ObjectNode) message)
                         .put(
-                                Messages.CONTENT,
-                                message.path(Messages.CONTENT).asText().strip()));
+                                RowMessages.CONTENT,
+                                message.path(RowMessages.CONTENT).asText().strip()));
     }
 
     boolean contain(JsonNode message) {
-        return byRole.values().stream().map(Messages::lastText).anyMatch(Messages.lastText(List.of(message))::equals);
+        return byRole.values().stream()
+                .map(RowMessages::lastText)
+                .anyMatch(RowMessages.lastText(List.of(message))::equals);
     }
 
     /** Takes the last turn of a conversation as the completion, unless a column has one or the turn has no content. */
     void addFinalTurn(JsonNode message) {
-        if (message.hasNonNull(Messages.CONTENT) || WholeReply.hasMoreThanText(message)) {
+        if (message.hasNonNull(RowMessages.CONTENT) || StructuredCompletion.hasMoreThanText(message)) {
             byRole.putIfAbsent(RowTask.COMPLETION, List.of(message));
         }
     }
 
     /** The published hh-rlhf and UltraFeedback both have a few pairs with an empty side. */
     void skipIfEmptyPair() throws NoPreference {
-        if (PAIR.stream().filter(byRole::containsKey).map(this::messages).anyMatch(WholeReply::isEmpty)) {
+        if (PAIR.stream().filter(byRole::containsKey).map(this::messages).anyMatch(StructuredCompletion::isEmpty)) {
             throw new NoPreference();
         }
     }
@@ -123,9 +125,9 @@ final class Completions {
         List<JsonNode> prompt = PAIR.stream().allMatch(this::repeatsPrompt) ? removeSharedPrompt() : List.of();
         for (String role : byRole.keySet().stream().filter(this::repeatsPrompt).toList()) {
             List<JsonNode> messages = messages(role);
-            int start = Messages.lastIndexOf(messages, Messages.USER) + 1;
-            boolean isLaterTurn =
-                    start > 2 && !Messages.lastText(messages.subList(0, start)).equals(question.strip());
+            int start = RowMessages.lastIndexOf(messages, RowMessages.USER) + 1;
+            boolean isLaterTurn = start > 2
+                    && !RowMessages.lastText(messages.subList(0, start)).equals(question.strip());
             if (PAIR.contains(role) && isLaterTurn) {
                 throw new BadRow(
                         "column '%s' has turns after the prompt that the other completion lacks", row.column(role));
@@ -141,7 +143,7 @@ final class Completions {
 
     private boolean repeatsPrompt(String role) {
         List<JsonNode> messages = messages(role);
-        return messages.size() > 1 && !Messages.is(messages.get(0), Messages.ASSISTANT);
+        return messages.size() > 1 && !RowMessages.is(messages.get(0), RowMessages.ASSISTANT);
     }
 
     /** Removes the messages that chosen and rejected both start with, and returns them. */
@@ -164,9 +166,10 @@ final class Completions {
         int shared = 0;
         for (int i = 1;
                 i < Math.min(chosen.size(), rejected.size())
-                        && Messages.areEqual(chosen.get(i - 1), rejected.get(i - 1));
+                        && RowMessages.areEqual(chosen.get(i - 1), rejected.get(i - 1));
                 i++) {
-            if (Messages.is(chosen.get(i), Messages.ASSISTANT) && Messages.is(rejected.get(i), Messages.ASSISTANT)) {
+            if (RowMessages.is(chosen.get(i), RowMessages.ASSISTANT)
+                    && RowMessages.is(rejected.get(i), RowMessages.ASSISTANT)) {
                 shared = i;
             }
         }
@@ -179,12 +182,13 @@ final class Completions {
             String role = completion.getKey();
             // The rest of a text after its implicit prompt may be a single blank.
             String text = row.value(role).isTextual()
-                            && !Messages.isConversation(row.value(role))
+                            && !RowMessages.isConversation(row.value(role))
                             && completion.getValue().size() == 1
-                    ? completion.getValue().get(0).path(Messages.CONTENT).asText()
-                    : WholeReply.text(completion.getValue(), row.column(row.has(role) ? role : RowTask.MESSAGES));
+                    ? completion.getValue().get(0).path(RowMessages.CONTENT).asText()
+                    : StructuredCompletion.text(
+                            completion.getValue(), row.column(row.has(role) ? role : RowTask.MESSAGES));
             extra.put(role, row.extracted(role, text));
-            WholeReply.keep(role, completion.getValue(), extra);
+            StructuredCompletion.keep(role, completion.getValue(), extra);
         }
     }
 }

@@ -76,7 +76,7 @@ public final class DatasetFormats {
     public static String name(Schema schema, Map<String, String> columns) {
         Roles roles = new Roles(schema, new TreeMap<>(columns));
         boolean isConversational = roles.has(RowTask.MESSAGES)
-                || roles.sample(RowTask.CHOSEN).path(0).has(Messages.ROLE);
+                || roles.sample(RowTask.CHOSEN).path(0).has(RowMessages.ROLE);
         return KNOWN.stream()
                         .filter(format -> format.matches(roles))
                         .findFirst()

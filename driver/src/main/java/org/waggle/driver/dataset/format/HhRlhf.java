@@ -43,19 +43,19 @@ record HhRlhf() implements DatasetFormat {
         int start = 0;
         while (marker.find()) {
             String next = marker.group(1).equals("Human")
-                    ? Messages.USER
+                    ? RowMessages.USER
                     : marker.group(1).toLowerCase(Locale.ROOT);
             if (!role.isEmpty()) {
-                if (next.equals(role) || next.equals(Messages.SYSTEM)) {
+                if (next.equals(role) || next.equals(RowMessages.SYSTEM)) {
                     continue;
                 }
-                turns.add(Messages.message(
+                turns.add(RowMessages.message(
                         role, text.substring(start, marker.start()).strip()));
             }
             role = next;
             start = marker.end();
         }
-        turns.add(Messages.message(role, text.substring(start).strip()));
-        return role.equals(Messages.ASSISTANT) ? turns : List.of();
+        turns.add(RowMessages.message(role, text.substring(start).strip()));
+        return role.equals(RowMessages.ASSISTANT) ? turns : List.of();
     }
 }

@@ -12,11 +12,11 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.task.Table;
-import org.waggle.executor.task.Unfit;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
@@ -54,7 +54,7 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
 
     /** Whether a value is a list of messages, in OpenAI's or ShareGPT's form, also as JSON text. */
     public static boolean isConversation(JsonNode value) {
-        return Messages.isConversation(value);
+        return RowMessages.isConversation(value);
     }
 
     /** Returns those of a task's columns that its prompts depend on, by role. */
@@ -97,13 +97,13 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
      * @throws BadRow if the prompt or the completion is missing or malformed
      */
     public Reply reply(JsonNode row, String column) throws BadRow {
-        JsonNode value = Values.optional(row, column).orElseThrow(() -> new BadRow(NO_TEXT));
+        JsonNode value = RowValues.optional(row, column).orElseThrow(() -> new BadRow(NO_TEXT));
         Optional<Reply> trained = trainedReply(row, column);
         if (trained.isPresent()) {
             return trained.get();
         }
         if (!value.isContainerNode()) {
-            return new Reply(with(promptInputs(parts)).problem(row), Values.shown(value));
+            return new Reply(with(promptInputs(parts)).problem(row), RowValues.shown(value));
         }
         Map<String, String> roles = promptInputs(prompt.isEmpty() ? parts : without(COMPLETIONS));
         if (!column.equals(prompt)) {
@@ -173,13 +173,20 @@ public record InferenceRows(String prompt, Map<String, String> parts, boolean ha
             columns.put(isText ? RowTask.PROMPT : RowTask.MESSAGES, prompt);
         }
         return new Table(
-                "rows", "", columns, Map.of(), new HeldOut.Share(0), Integer.MAX_VALUE, Unfit.REFUSE, Unfit.REFUSE);
+                "rows",
+                "",
+                columns,
+                Map.of(),
+                new HeldOut.Share(0),
+                Integer.MAX_VALUE,
+                BadRowAction.REFUSE,
+                BadRowAction.REFUSE);
     }
 
     private JsonNode value(JsonNode row) throws BadRow {
         return prompt.isEmpty()
                 ? MissingNode.getInstance()
-                : Values.optional(row, prompt).orElseThrow(() -> new BadRow(NO_TEXT));
+                : RowValues.optional(row, prompt).orElseThrow(() -> new BadRow(NO_TEXT));
     }
 
     private InferenceRows with(Map<String, String> others) {

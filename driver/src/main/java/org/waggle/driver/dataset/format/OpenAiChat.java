@@ -25,10 +25,10 @@ record OpenAiChat() implements DatasetFormat {
 
     /** Converts the role developer and lists of text parts in place, for chat templates; refuses other media. */
     static void convert(ObjectNode message, String column) throws BadRow {
-        if (message.path(Messages.ROLE).asText().equals("developer")) {
-            message.put(Messages.ROLE, Messages.SYSTEM);
+        if (message.path(RowMessages.ROLE).asText().equals("developer")) {
+            message.put(RowMessages.ROLE, RowMessages.SYSTEM);
         }
-        if (!(message.path(Messages.CONTENT) instanceof ArrayNode parts)) {
+        if (!(message.path(RowMessages.CONTENT) instanceof ArrayNode parts)) {
             return;
         }
         for (JsonNode part : parts) {
@@ -39,7 +39,7 @@ record OpenAiChat() implements DatasetFormat {
         }
         if (Json.elements(parts).allMatch(part -> part.path("text").isTextual())) {
             message.put(
-                    Messages.CONTENT,
+                    RowMessages.CONTENT,
                     Json.elements(parts).map(part -> part.path("text").asText()).collect(Collectors.joining()));
         }
     }

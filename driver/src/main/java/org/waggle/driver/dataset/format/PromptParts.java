@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.data.Chat;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.Prefill;
 import org.waggle.executor.task.RowTask;
 
@@ -22,19 +22,20 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
     /** Returns all messages of the prompt. */
     ArrayNode around(List<JsonNode> prompt) throws BadRow {
         ArrayNode messages = JsonNodeFactory.instance.arrayNode();
-        if (Messages.lastIndexOf(prompt, Messages.ASSISTANT) < 0) {
+        if (RowMessages.lastIndexOf(prompt, RowMessages.ASSISTANT) < 0) {
             addHistory(messages);
         }
         messages.addAll(prompt);
         if (row.has(RowTask.PROMPT) && messages.get(messages.size() - 1) instanceof ObjectNode last) {
-            last.put(Messages.CONTENT, extended(last.path(Messages.CONTENT).asText()));
+            last.put(
+                    RowMessages.CONTENT, extended(last.path(RowMessages.CONTENT).asText()));
         }
         String system = row.text(RowTask.SYSTEM);
-        if (!system.isEmpty() && !Messages.is(messages.get(0), Messages.SYSTEM)) {
-            messages.insert(0, Messages.message(Messages.SYSTEM, system));
+        if (!system.isEmpty() && !RowMessages.is(messages.get(0), RowMessages.SYSTEM)) {
+            messages.insert(0, RowMessages.message(RowMessages.SYSTEM, system));
         } else if (!system.isEmpty() && messages.get(0) instanceof ObjectNode first) {
-            String own = first.path(Messages.CONTENT).asText("");
-            first.put(Messages.CONTENT, own.contains(system.strip()) ? own : (system + "\n\n" + own).strip());
+            String own = first.path(RowMessages.CONTENT).asText("");
+            first.put(RowMessages.CONTENT, own.contains(system.strip()) ? own : (system + "\n\n" + own).strip());
         }
         return messages;
     }
@@ -52,15 +53,15 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
 
     private void addHistory(ArrayNode messages) throws BadRow {
         JsonNode history = row.value(RowTask.HISTORY);
-        if (Values.isEmpty(history)) {
+        if (RowValues.isEmpty(history)) {
             return;
         }
-        for (JsonNode turn : Messages.list(history, row.column(RowTask.HISTORY))) {
+        for (JsonNode turn : RowMessages.list(history, row.column(RowTask.HISTORY))) {
             if (turn.isArray() && turn.size() == 2) {
-                messages.add(Messages.message(Messages.USER, Values.shown(turn.get(0))));
-                messages.add(Messages.message(Messages.ASSISTANT, Values.shown(turn.get(1))));
+                messages.add(RowMessages.message(RowMessages.USER, RowValues.shown(turn.get(0))));
+                messages.add(RowMessages.message(RowMessages.ASSISTANT, RowValues.shown(turn.get(1))));
             } else {
-                messages.add(Messages.converted(turn, row.column(RowTask.HISTORY)));
+                messages.add(RowMessages.converted(turn, row.column(RowTask.HISTORY)));
             }
         }
     }
@@ -82,13 +83,13 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
         JsonNode tools = row.value(RowTask.TOOLS);
         if (tools.isContainerNode()
                 || !Set.of("", "null").contains(tools.asText().strip())) {
-            chat.set(RowTask.TOOLS, Messages.list(tools, row.column(RowTask.TOOLS)));
+            chat.set(RowTask.TOOLS, RowMessages.list(tools, row.column(RowTask.TOOLS)));
         }
-        JsonNode variables = Values.parsed(row.value(RowTask.TEMPLATE_VARIABLES));
-        if (!variables.isObject() && !Values.isEmpty(variables)) {
+        JsonNode variables = RowValues.parsed(row.value(RowTask.TEMPLATE_VARIABLES));
+        if (!variables.isObject() && !RowValues.isEmpty(variables)) {
             throw new BadRow(
                     "column '%s' is %s (must be an object)",
-                    row.column(RowTask.TEMPLATE_VARIABLES), Values.kind(variables));
+                    row.column(RowTask.TEMPLATE_VARIABLES), RowValues.kind(variables));
         }
         variables.properties().stream()
                 .filter(variable -> !variable.getValue().isNull())
@@ -97,6 +98,7 @@ record PromptParts(RoleValues row, AnswerChoices choices) {
     }
 
     boolean hasTemplateInputs() throws BadRow {
-        return !Values.isEmpty(row.value(RowTask.TEMPLATE_VARIABLES)) || !Values.isEmpty(row.value(RowTask.TOOLS));
+        return !RowValues.isEmpty(row.value(RowTask.TEMPLATE_VARIABLES))
+                || !RowValues.isEmpty(row.value(RowTask.TOOLS));
     }
 }

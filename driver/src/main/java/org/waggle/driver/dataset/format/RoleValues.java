@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.stream.Collectors;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /** A row whose values are looked up by role. */
@@ -21,14 +21,14 @@ record RoleValues(RowTask settings, JsonNode json) {
     /** Returns the value of a role; a missing node if it has no column, or the value is null or absent. */
     JsonNode value(String role) throws BadRow {
         return has(role)
-                ? Values.optional(json, column(role)).orElse(MissingNode.getInstance())
+                ? RowValues.optional(json, column(role)).orElse(MissingNode.getInstance())
                 : MissingNode.getInstance();
     }
 
     /** Returns the value as text, a list as one paragraph for each item; empty if there is none. */
     String text(String role) throws BadRow {
         JsonNode value = value(role);
-        if (Values.isEmpty(value)) {
+        if (RowValues.isEmpty(value)) {
             return "";
         }
         boolean isTexts = value.isArray() && Json.elements(value).allMatch(JsonNode::isTextual);
@@ -36,7 +36,7 @@ record RoleValues(RowTask settings, JsonNode json) {
                 role,
                 isTexts
                         ? Json.elements(value).map(JsonNode::asText).collect(Collectors.joining("\n\n"))
-                        : Values.shown(value));
+                        : RowValues.shown(value));
     }
 
     /** Applies the role's {@code extract} expression, if it has one. */

@@ -9,7 +9,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.Prefill;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -50,7 +50,7 @@ public record RowProblem(
     public Problem of(JsonNode json) throws BadRow {
         RoleValues row = new RoleValues(settings, json);
         Map<String, String> extra = extra(row);
-        Example example = new Example(row);
+        RowExample example = new RowExample(row);
         boolean isPrefilled = row.has(RowTask.MESSAGES) && endsInPrefill(row);
         if (isPrefilled) {
             example.readPrefilled();
@@ -64,7 +64,7 @@ public record RowProblem(
         example.storeCompletions(extra);
         AnswerChoices choices = AnswerChoices.of(row);
         String answer = answer(row, choices);
-        String text = example.prompt().get(0).path(Messages.CONTENT).asText();
+        String text = example.prompt().get(0).path(RowMessages.CONTENT).asText();
         if (!example.isConversation() && RenderedChat.marker(text).isPresent()) {
             // Dataset.map leaves the columns that it was made from beside it.
             return ChatColumn.restored(new Problem(Fingerprint.question(text).name(), text, answer, extra));
@@ -74,28 +74,29 @@ public record RowProblem(
         boolean isChat = example.isConversation()
                 || (hasTemplate && !example.isContinuation() && (messages.size() > 1 || parts.hasTemplateInputs()));
         if (!isChat) {
-            String prompt = String.join("\n\n", messages.findValuesAsText(Messages.CONTENT));
+            String prompt = String.join("\n\n", messages.findValuesAsText(RowMessages.CONTENT));
             return ChatColumn.restored(new Problem(Fingerprint.question(prompt).name(), prompt, answer, extra));
         }
         Chat chat = parts.chat(messages, isPrefilled);
-        return new Problem(Fingerprint.question(chat.json()).name(), Messages.question(messages), chat, answer, extra);
+        return new Problem(
+                Fingerprint.question(chat.json()).name(), RowMessages.question(messages), chat, answer, extra);
     }
 
     /** In SFT, a conversation without a completion column ends in its completion. */
     private boolean endsInPrefill(RoleValues row) throws BadRow {
-        if (!Values.parsed(row.value(RowTask.TEMPLATE_VARIABLES))
+        if (!RowValues.parsed(row.value(RowTask.TEMPLATE_VARIABLES))
                         .path(Prefill.KEY)
                         .asBoolean(prefills)
                 || (isSupervised && !row.has(RowTask.COMPLETION))) {
             return false;
         }
-        ArrayNode messages = Messages.of(row.json(), row.column(RowTask.MESSAGES));
-        return Messages.is(messages.get(messages.size() - 1), Messages.ASSISTANT);
+        ArrayNode messages = RowMessages.of(row.json(), row.column(RowTask.MESSAGES));
+        return RowMessages.is(messages.get(messages.size() - 1), RowMessages.ASSISTANT);
     }
 
     static String answer(RoleValues row, AnswerChoices choices) throws BadRow {
         JsonNode value = row.value(RowTask.ANSWER);
-        String answer = value.isMissingNode() ? "" : row.extracted(RowTask.ANSWER, Values.shown(value));
+        String answer = value.isMissingNode() ? "" : row.extracted(RowTask.ANSWER, RowValues.shown(value));
         return choices.texts().isEmpty() ? answer : choices.answer(row, answer);
     }
 
@@ -105,7 +106,7 @@ public record RowProblem(
         for (String role : row.settings().columns().keySet()) {
             JsonNode value = row.value(role);
             if (!READ_ELSEWHERE.contains(role) && RowTask.reachesRewards(role) && !value.isMissingNode()) {
-                extra.put(role, row.extracted(role, Values.shown(value)));
+                extra.put(role, row.extracted(role, RowValues.shown(value)));
             }
         }
         Stepwise.steps(row).ifPresent(steps -> extra.put(ReservedExtra.STEPS, steps.toString()));

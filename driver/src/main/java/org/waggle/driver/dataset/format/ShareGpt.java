@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /** ShareGPT: conversations whose messages have {@code from} and {@code value}. */
@@ -26,13 +26,13 @@ record ShareGpt() implements DatasetFormat {
 
     /** Converts a ShareGPT message to role and content; returns any other message unchanged. */
     static ObjectNode converted(ObjectNode message, String column) throws BadRow {
-        if (message.hasNonNull(Messages.ROLE) || !message.hasNonNull(FROM)) {
+        if (message.hasNonNull(RowMessages.ROLE) || !message.hasNonNull(FROM)) {
             return message;
         }
         String speaker = message.path(FROM).asText().toLowerCase(Locale.ROOT);
-        ObjectNode converted = Messages.message(role(speaker, column), "");
+        ObjectNode converted = RowMessages.message(role(speaker, column), "");
         if (speaker.equals("function_call")) {
-            JsonNode calls = Values.parsed(message.path(VALUE));
+            JsonNode calls = RowValues.parsed(message.path(VALUE));
             for (JsonNode call : calls.isArray() ? calls : List.of(calls)) {
                 if (!call.has("name")) {
                     throw new BadRow(
@@ -45,7 +45,8 @@ record ShareGpt() implements DatasetFormat {
                         .set("function", call);
             }
         } else {
-            converted.set(Messages.CONTENT, message.has(VALUE) ? message.get(VALUE) : message.get(Messages.CONTENT));
+            converted.set(
+                    RowMessages.CONTENT, message.has(VALUE) ? message.get(VALUE) : message.get(RowMessages.CONTENT));
         }
         message.properties().stream()
                 .filter(field -> !Set.of(FROM, VALUE).contains(field.getKey())
@@ -56,9 +57,10 @@ record ShareGpt() implements DatasetFormat {
 
     private static String role(String speaker, String column) throws BadRow {
         return switch (speaker) {
-            case "human", "user" -> Messages.USER;
-            case "gpt", "chatgpt", "assistant", "bing", "bard", "bot", "model", "function_call" -> Messages.ASSISTANT;
-            case "system" -> Messages.SYSTEM;
+            case "human", "user" -> RowMessages.USER;
+            case "gpt", "chatgpt", "assistant", "bing", "bard", "bot", "model", "function_call" ->
+                RowMessages.ASSISTANT;
+            case "system" -> RowMessages.SYSTEM;
             case "observation", "tool", "function", "function_response" -> "tool";
             default ->
                 throw new BadRow(

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.Optional;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 
 /** TRL's stepwise supervision: {@code completions} is a list of steps, and {@code labels} has one label for each. */
@@ -33,11 +33,12 @@ record Stepwise() implements DatasetFormat {
     static Optional<ArrayNode> steps(RoleValues row) throws BadRow {
         JsonNode completion = row.value(RowTask.COMPLETION);
         // Text is parsed only beside a list of labels: an ordinary completion may be JSON too.
-        JsonNode value = Values.parsed(row.value(RowTask.LABEL)).isArray() ? Values.parsed(completion) : completion;
+        JsonNode value =
+                RowValues.parsed(row.value(RowTask.LABEL)).isArray() ? RowValues.parsed(completion) : completion;
         return value instanceof ArrayNode list
                         && !list.isEmpty()
                         && Json.elements(list).allMatch(JsonNode::isTextual)
-                        && !Values.parsed(list.get(0)).has(Messages.ROLE)
+                        && !RowValues.parsed(list.get(0)).has(RowMessages.ROLE)
                 ? Optional.of(list)
                 : Optional.empty();
     }

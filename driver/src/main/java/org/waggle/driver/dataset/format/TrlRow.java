@@ -14,7 +14,7 @@ import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
@@ -40,7 +40,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         if (row.has(RowTask.COMPLETION) || !(row.has(RowTask.MESSAGES) || RowTask.isPlainText(settings.columns()))) {
             return of(row, prompt, Map.of(RowTask.COMPLETION, value(row, RowTask.COMPLETION)));
         }
-        int last = Messages.lastIndexOf(Json.elements(prompt).toList(), Messages.ASSISTANT);
+        int last = RowMessages.lastIndexOf(Json.elements(prompt).toList(), RowMessages.ASSISTANT);
         int split = last < 0 ? length(prompt) : last;
         return of(row, slice(prompt, 0, split), Map.of(RowTask.COMPLETION, slice(prompt, split, length(prompt))));
     }
@@ -82,20 +82,22 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
     }
 
     private static JsonNode value(RoleValues row, String role) throws BadRow {
-        JsonNode value = Values.present(row.json(), row.column(role));
+        JsonNode value = RowValues.present(row.json(), row.column(role));
         if (value.path(0).isNumber()) {
             return value;
         }
         boolean isText = value.isTextual()
                 && !role.equals(RowTask.MESSAGES)
-                && (row.has(RowTask.PROMPT) || !Messages.isConversation(value));
-        return isText ? new TextNode(row.extracted(role, value.asText())) : Messages.of(row.json(), row.column(role));
+                && (row.has(RowTask.PROMPT) || !RowMessages.isConversation(value));
+        return isText
+                ? new TextNode(row.extracted(role, value.asText()))
+                : RowMessages.of(row.json(), row.column(role));
     }
 
     /** Each side keeps at least its last message or character. */
     private static int shared(JsonNode chosen, JsonNode rejected) {
         if (chosen.isTextual()) {
-            return SharedBeginning.cut(chosen.asText(), rejected.asText());
+            return ImplicitPrompt.cut(chosen.asText(), rejected.asText());
         }
         return (int) IntStream.range(0, Math.min(chosen.size(), rejected.size()) - 1)
                 .takeWhile(i -> chosen.get(i).equals(rejected.get(i)))
@@ -127,14 +129,14 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         completions.forEach((role, value) -> {
             List<JsonNode> messages =
                     Json.elements(value).filter(JsonNode::isObject).toList();
-            extra.put(role, messages.isEmpty() ? value.asText() : Messages.lastText(messages));
+            extra.put(role, messages.isEmpty() ? value.asText() : RowMessages.lastText(messages));
             if (!messages.isEmpty()) {
-                WholeReply.keep(role, messages, extra);
+                StructuredCompletion.keep(role, messages, extra);
             }
         });
         String id = Fingerprint.of(prompt.toString() + variables).name();
         String answer = RowProblem.answer(row, AnswerChoices.of(row));
-        int user = Messages.lastIndexOf(Json.elements(prompt).toList(), Messages.USER);
+        int user = RowMessages.lastIndexOf(Json.elements(prompt).toList(), RowMessages.USER);
         // Templates may refuse the start of a conversation that has no user message yet.
         if (prompt.isTextual() || (user < 0 && !completions.isEmpty())) {
             extra.put(ReservedExtra.TRAINED, ReservedExtra.VERBATIM);
@@ -142,6 +144,6 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         }
         Chat chat = new Chat(variables.deepCopy().set(RowTask.MESSAGES, prompt).toString());
         return new Problem(
-                id, prompt.path(Math.max(0, user)).path(Messages.CONTENT).asText(), chat, answer, extra);
+                id, prompt.path(Math.max(0, user)).path(RowMessages.CONTENT).asText(), chat, answer, extra);
     }
 }

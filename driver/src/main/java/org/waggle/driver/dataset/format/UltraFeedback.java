@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -49,8 +49,8 @@ record UltraFeedback() implements DatasetFormat {
 
     /** Returns the best and the worst completion. */
     static List<String> bestAndWorst(JsonNode row, String column) throws BadRow {
-        List<JsonNode> rated = Json.elements(Messages.list(Values.present(row, column), column))
-                .filter(completion -> !Values.isEmpty(completion.path(RESPONSE)))
+        List<JsonNode> rated = Json.elements(RowMessages.list(RowValues.present(row, column), column))
+                .filter(completion -> !RowValues.isEmpty(completion.path(RESPONSE)))
                 .toList();
         String score = SCORES.stream()
                 .filter(name -> rated.stream()

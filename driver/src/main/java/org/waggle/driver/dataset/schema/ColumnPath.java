@@ -89,7 +89,7 @@ public final class ColumnPath {
         String rest = name;
         while (!rest.isEmpty() && !value.isNull()) {
             JsonNode opened = opened(value);
-            Optional<Step> step = opened.isArray() ? item(rest) : step(Values.names(opened), rest);
+            Optional<Step> step = opened.isArray() ? item(rest) : step(RowValues.names(opened), rest);
             if (step.isEmpty()) {
                 return MissingNode.getInstance();
             }
@@ -102,9 +102,9 @@ public final class ColumnPath {
 
     /** Returns the error for a path that the row lacks, listing what the row has instead. */
     public static BadRow missing(JsonNode row, String name) throws BadRow {
-        Optional<Step> step = step(Values.names(row), name);
+        Optional<Step> step = step(RowValues.names(row), name);
         if (step.isEmpty()) {
-            return new BadRow("it has no column '%s' (it has: %s)", name, String.join(", ", Values.names(row)));
+            return new BadRow("it has no column '%s' (it has: %s)", name, String.join(", ", RowValues.names(row)));
         }
         String column = step.get().column();
         JsonNode opened = opened(row.path(column));
@@ -113,10 +113,10 @@ public final class ColumnPath {
                         "column '%s' has no '%s' (it has: %s)",
                         column,
                         step.get().rest(),
-                        opened.isArray() ? opened.size() + " items" : String.join(", ", Values.names(opened)))
+                        opened.isArray() ? opened.size() + " items" : String.join(", ", RowValues.names(opened)))
                 : new BadRow(
                         "column '%s' is %s (must be JSON that has '%s')",
-                        column, Values.kind(row.path(column)), step.get().rest());
+                        column, RowValues.kind(row.path(column)), step.get().rest());
     }
 
     private static Optional<Step> item(String name) {

@@ -59,7 +59,7 @@ public final class Schema {
     private void measure(String column, JsonNode value) {
         if (value.isArray()) {
             measureList(column, value.size());
-        } else if (!Values.isEmpty(value)) {
+        } else if (!RowValues.isEmpty(value)) {
             measureScalar(column, value.asText());
         }
     }
@@ -103,7 +103,7 @@ public final class Schema {
     }
 
     private static Generality generality(JsonNode value) {
-        if (Values.isEmpty(value)) {
+        if (RowValues.isEmpty(value)) {
             return Generality.EMPTY;
         }
         String text = value.asText();
@@ -134,7 +134,7 @@ public final class Schema {
 
     /** Returns the top-level column names, in order of first appearance. */
     public List<String> names() {
-        return Values.names(samples);
+        return RowValues.names(samples);
     }
 
     /** Returns the first candidate that is a column, as the data spell it; case and surrounding blanks are ignored. */
@@ -156,12 +156,12 @@ public final class Schema {
 
     /** Whether some row has a non-empty value at a path. */
     public boolean hasValues(String path) {
-        return !Values.isEmpty(sample(path));
+        return !RowValues.isEmpty(sample(path));
     }
 
     /** Whether a column holds lists, also as JSON text. */
     public boolean isList(String path) {
-        return sample(path).isArray() || Values.startsLikeList(sample(path));
+        return sample(path).isArray() || RowValues.startsLikeList(sample(path));
     }
 
     /** Whether every value of a column is a boolean, a word such as "good", or a number in [-1, 1]. */

@@ -13,9 +13,9 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.source.RowPlace;
-import org.waggle.driver.dataset.validation.Examined;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /** The files of one bucket, at most one for each split, and counts of all rows. */
 final class BucketFiles implements AutoCloseable {
@@ -36,7 +36,7 @@ final class BucketFiles implements AutoCloseable {
     /** The reason why the counted rows are invalid. */
     static final String REASON = "reason";
 
-    /** An example of those invalid rows, as returned by {@link RowPlace#kept}. */
+    /** An example of those invalid rows, as returned by {@link RowLocation#kept}. */
     static final String EXAMPLE = "example";
 
     /**
@@ -50,47 +50,47 @@ final class BucketFiles implements AutoCloseable {
             .add(BYTES, DataTypes.LongType)
             .add(COLUMN, DataTypes.StringType)
             .add(REASON, DataTypes.StringType)
-            .add(EXAMPLE, RowPlace.KEPT)
+            .add(EXAMPLE, RowLocation.KEPT)
             .add(EXAMPLES, DataTypes.LongType)
             .add(TRUNCATED, DataTypes.LongType);
 
     private final Storage storage;
     private final Path folder;
-    private final Map<Fate, Packer> packers;
-    private final Map<Fate, Long> counts = new EnumMap<>(Fate.class);
-    private final Map<Fate, SplitFile> files = new EnumMap<>(Fate.class);
+    private final Map<RowStatus, Packer> packers;
+    private final Map<RowStatus, Long> counts = new EnumMap<>(RowStatus.class);
+    private final Map<RowStatus, SplitFile> files = new EnumMap<>(RowStatus.class);
     private final Map<String, Long> absent = new TreeMap<>();
     private final DropReasons reasons = new DropReasons();
 
-    BucketFiles(Storage storage, Path folder, Map<Fate, Packer> packers) {
+    BucketFiles(Storage storage, Path folder, Map<RowStatus, Packer> packers) {
         this.packers = packers;
         this.storage = storage;
         this.folder = folder;
     }
 
-    void add(Fate fate, Row row) throws IOException {
-        if (fate == Fate.INVALID) {
-            reasons.add(row.getAs(Examined.REASON), row.getAs(Examined.EXAMPLE));
+    void add(RowStatus fate, Row row) throws IOException {
+        if (fate == RowStatus.INVALID) {
+            reasons.add(row.getAs(ValidatedRows.REASON), row.getAs(ValidatedRows.EXAMPLE));
             return;
         }
         counts.merge(fate, 1L, Long::sum);
         if (fate.isKept()) {
-            row.<String>getAs(Examined.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
+            row.<String>getAs(ValidatedRows.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
             SplitFile file = files.get(fate);
             if (file == null) {
                 file = new SplitFile(
-                        ProblemFile.create(storage, path(fate, row.getAs(Examined.BUCKET))), packers.get(fate));
+                        ProblemFile.create(storage, path(fate, row.getAs(ValidatedRows.BUCKET))), packers.get(fate));
                 files.put(fate, file);
             }
-            file.add(Examined.problem(row));
+            file.add(ValidatedRows.problem(row));
         }
     }
 
     /** Finishes the files and returns the bucket's summary. */
     List<Row> finish() throws IOException {
         List<Row> told = new ArrayList<>();
-        for (Map.Entry<Fate, Long> count : counts.entrySet()) {
-            Fate fate = count.getKey();
+        for (Map.Entry<RowStatus, Long> count : counts.entrySet()) {
+            RowStatus fate = count.getKey();
             SplitFile file = files.get(fate);
             told.add(
                     file == null
@@ -100,7 +100,7 @@ final class BucketFiles implements AutoCloseable {
         absent.forEach((column, rows) -> told.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
         reasons.told()
                 .forEach(reason -> told.add(RowFactory.create(
-                        Fate.INVALID.name(), "", reason.rows(), 0L, "", reason.text(), reason.example(), 0L, 0L)));
+                        RowStatus.INVALID.name(), "", reason.rows(), 0L, "", reason.text(), reason.example(), 0L, 0L)));
         return told;
     }
 
@@ -109,12 +109,12 @@ final class BucketFiles implements AutoCloseable {
         files.values().forEach(SplitFile::close);
     }
 
-    private Path path(Fate split, int bucket) {
+    private Path path(RowStatus split, int bucket) {
         return new Path(folder, "%s%05d.parquet".formatted(prefix(split), bucket));
     }
 
     /** Returns the file name prefix of a split. */
-    static String prefix(Fate split) {
+    static String prefix(RowStatus split) {
         return split.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-";
     }
 }

@@ -10,8 +10,8 @@ import org.apache.spark.sql.Row;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
-import org.waggle.driver.dataset.validation.Examined;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /**
  * Writes the problems of one bucket and returns row counts by status. Rows arrive sorted by question, then with
@@ -21,16 +21,16 @@ import org.waggle.driver.dataset.validation.Fate;
  * @param deduplicates whether to drop duplicates, and training rows that are also held out
  * @param packers the packer of each split that uses sequence packing
  */
-record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<Fate, Packer> packers)
+record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplicates, Map<RowStatus, Packer> packers)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        Neighbours neighbours = new Neighbours();
+        DuplicateDetector neighbours = new DuplicateDetector();
         try (BucketFiles files = new BucketFiles(hadoop.open(), new Path(folder), packers)) {
             while (rows.hasNext()) {
                 Row row = rows.next();
                 requireOwnBucket(row);
-                files.add(deduplicates ? neighbours.fate(row) : Examined.fate(row), row);
+                files.add(deduplicates ? neighbours.fate(row) : ValidatedRows.fate(row), row);
             }
             return files.finish().iterator();
         } catch (IOException e) {
@@ -40,7 +40,7 @@ record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplica
 
     /** Guards against a Spark distribution whose hash differs from that of {@link PartitionKeys}. */
     private static void requireOwnBucket(Row row) {
-        int bucket = row.getAs(Examined.BUCKET);
+        int bucket = row.getAs(ValidatedRows.BUCKET);
         if (bucket != TaskContext.getPartitionId()) {
             throw new IllegalStateException(
                     "Spark sent bucket %d to partition %d".formatted(bucket, TaskContext.getPartitionId()));

@@ -12,14 +12,14 @@ import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
 /** Describes the format of a dataset and the role of each of its columns. */
-record ColumnSummary(RowTask settings, Needs needs, Schema schema) {
+record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
     List<String> lines(boolean hasMedia) {
         Set<String> passedOn = Set.copyOf(sourceColumns().names());
         Map<String, List<String>> roles = new TreeMap<>();

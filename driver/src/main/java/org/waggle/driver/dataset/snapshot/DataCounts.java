@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
 
 /** Formats the numbers of kept and dropped dataset rows for display. */
 public final class DataCounts {
@@ -26,12 +26,12 @@ public final class DataCounts {
     }
 
     /** Returns a summary such as {@code 12 rows: 9 to train on, 2 held out, 1 dropped as duplicates}. */
-    public static String of(Map<Fate, Long> counts) {
+    public static String of(Map<RowStatus, Long> counts) {
         long rows = counts.values().stream().mapToLong(Long::longValue).sum();
         List<String> parts = new ArrayList<>();
-        for (Fate fate : Fate.values()) {
+        for (RowStatus fate : RowStatus.values()) {
             long count = counts.getOrDefault(fate, 0L);
-            if (count > 0 || fate == Fate.TRAIN || fate == Fate.HELD_OUT) {
+            if (count > 0 || fate == RowStatus.TRAIN || fate == RowStatus.HELD_OUT) {
                 parts.add("%,d %s".formatted(count, fate.text()));
             }
         }

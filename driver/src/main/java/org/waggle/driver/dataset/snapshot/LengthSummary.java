@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.Row;
 import org.waggle.common.data.Split;
-import org.waggle.driver.dataset.validation.Fate;
-import org.waggle.driver.dataset.validation.Needs;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.task.Packing;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
@@ -16,20 +16,20 @@ import org.waggle.executor.tokenizer.Truncation;
  *
  * @param told rows of {@link BucketFiles#TOLD}
  */
-record LengthSummary(RowTask settings, Needs needs, int contextLength, List<Row> told) {
+record LengthSummary(RowTask settings, RequiredColumns needs, int contextLength, List<Row> told) {
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        addSplit(lines, Fate.TRAIN, Split.TRAIN, "training");
-        addSplit(lines, Fate.HELD_OUT, Split.HELD_OUT, "held-out");
-        if (sum(Fate.TOO_LONG, BucketFiles.ROWS) + sum(Fate.UNTRAINED, BucketFiles.ROWS) > 0
-                || (sum(Fate.TRAIN, BucketFiles.ROWS) > 0 && sum(Fate.TRAIN, BucketFiles.EXAMPLES) == 0)) {
+        addSplit(lines, RowStatus.TRAIN, Split.TRAIN, "training");
+        addSplit(lines, RowStatus.HELD_OUT, Split.HELD_OUT, "held-out");
+        if (sum(RowStatus.TOO_LONG, BucketFiles.ROWS) + sum(RowStatus.UNTRAINED, BucketFiles.ROWS) > 0
+                || (sum(RowStatus.TRAIN, BucketFiles.ROWS) > 0 && sum(RowStatus.TRAIN, BucketFiles.EXAMPLES) == 0)) {
             lines.add(SnapshotManifest.LENGTH_LIMITS + limits());
         }
         return lines;
     }
 
-    private void addSplit(List<String> lines, Fate fate, Split split, String name) {
+    private void addSplit(List<String> lines, RowStatus fate, Split split, String name) {
         long rows = sum(fate, BucketFiles.ROWS);
         long truncated = sum(fate, BucketFiles.TRUNCATED);
         boolean isPacked = needs.reply() && settings.preprocessing().packingOf(split) != Packing.NONE;
@@ -59,7 +59,7 @@ record LengthSummary(RowTask settings, Needs needs, int contextLength, List<Row>
                 + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
     }
 
-    private long sum(Fate fate, String column) {
+    private long sum(RowStatus fate, String column) {
         return told.stream()
                 .filter(row -> fate.name().equals(row.getAs(BucketFiles.FATE)))
                 .mapToLong(row -> row.<Long>getAs(column))

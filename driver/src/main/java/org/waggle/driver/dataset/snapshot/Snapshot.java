@@ -24,28 +24,28 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.decontamination.Contamination;
-import org.waggle.driver.dataset.incremental.Arrivals;
+import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataFiles;
-import org.waggle.driver.dataset.source.DataLook;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.FileSchemaInference;
 import org.waggle.driver.dataset.source.FileSummary;
 import org.waggle.driver.dataset.source.ImageHints;
 import org.waggle.driver.dataset.source.MediaReferences;
 import org.waggle.driver.dataset.source.MediaRows;
-import org.waggle.driver.dataset.source.Origin;
-import org.waggle.driver.dataset.source.Origins;
 import org.waggle.driver.dataset.source.ReadFailure;
 import org.waggle.driver.dataset.source.RowDecoder;
-import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.RowLocation;
 import org.waggle.driver.dataset.source.Source;
-import org.waggle.driver.dataset.validation.Examined;
-import org.waggle.driver.dataset.validation.Examiner;
-import org.waggle.driver.dataset.validation.Fate;
 import org.waggle.driver.dataset.validation.MisspeltColumns;
-import org.waggle.driver.dataset.validation.Needs;
 import org.waggle.driver.dataset.validation.ObservedSchema;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.driver.dataset.validation.RowValidator;
+import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.policy.MediaShape;
@@ -68,23 +68,27 @@ import org.waggle.executor.task.RowTask;
  * @param observed collects the columns of the rows
  */
 public record Snapshot(
-        JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs, ObservedSchema observed) {
+        JavaSparkContext spark,
+        RowTask settings,
+        @Nullable ModelSpec model,
+        RequiredColumns needs,
+        ObservedSchema observed) {
     private static final long BUCKET_BYTES = 128L << 20;
 
     /** Creates a snapshot writer that has observed no columns yet. */
-    public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, Needs needs) {
+    public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, RequiredColumns needs) {
         this(spark, settings, model, needs, ObservedSchema.on(spark));
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
     public SnapshotManifest write(Path folder) {
         Storage storage = storage();
-        Origin all = origins().all(settings);
+        DataOrigin all = origins().all(settings);
         return checked(write(storage, folder, all, List.of()), all);
     }
 
     /** Rejects configured column names that no row has. */
-    private SnapshotManifest checked(SnapshotManifest manifest, Origin origin) {
+    private SnapshotManifest checked(SnapshotManifest manifest, DataOrigin origin) {
         long problems = manifest.counts().entrySet().stream()
                 .filter(count -> count.getKey().isKept())
                 .mapToLong(Map.Entry::getValue)
@@ -103,12 +107,12 @@ public record Snapshot(
     }
 
     /** Writes a snapshot of the newly arrived data into a folder, and its manifest last. */
-    public SnapshotManifest write(Path folder, Arrivals arrivals) {
+    public SnapshotManifest write(Path folder, DataIncrement arrivals) {
         Storage storage = storage();
         // Separate held-out files are reread in full by each run, so they need no carrying over.
         List<String> before = settings.heldOut() instanceof HeldOut.Share
                 ? arrivals.heldOutBefore()
-                        .map(data -> HeldOutBefore.files(storage, data))
+                        .map(data -> PreviousHeldOut.files(storage, data))
                         .orElse(List.of())
                 : List.of();
         storage.delete(folder);
@@ -119,7 +123,7 @@ public record Snapshot(
         return arrivals.heldOutBefore().isEmpty() ? checked(manifest, arrivals.rows()) : manifest;
     }
 
-    private SnapshotManifest write(Storage storage, Path folder, Origin trained, List<String> before) {
+    private SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
         if (settings instanceof Dataset files && !needs.consumers().phases().isEmpty()) {
             new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
             if (needs.reply()
@@ -127,11 +131,12 @@ public record Snapshot(
                     && model.media().isPresent()
                     && !hasMedia()
                     && files.format() != DataFormat.IMAGES) {
-                new DataLook(storage, files.path()).requireImages(files.format());
+                new FileSchemaInference(storage, files.path()).requireImages(files.format());
             }
         }
-        Optional<Origin> heldOut = origins().heldOut(settings);
-        List<Origin> all = Stream.concat(Stream.of(trained), heldOut.stream()).toList();
+        Optional<DataOrigin> heldOut = origins().heldOut(settings);
+        List<DataOrigin> all =
+                Stream.concat(Stream.of(trained), heldOut.stream()).toList();
         storage.makeFolder(folder);
         List<String> fileSummary = settings instanceof Dataset files
                 ? FileSummary.lines(storage, files, trained, heldOut, hasMedia())
@@ -147,13 +152,14 @@ public record Snapshot(
         return manifest;
     }
 
-    private List<Row> told(Origin trained, Optional<Origin> heldOut, List<String> before, int buckets, Path folder) {
+    private List<Row> told(
+            DataOrigin trained, Optional<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
         try {
             org.apache.spark.sql.Dataset<Row> rows = examined(trained, false, buckets);
             if (heldOut.isPresent()) {
                 rows = rows.union(examined(heldOut.get(), true, buckets));
             }
-            rows = before.isEmpty() ? rows : rows.union(HeldOutBefore.rows(session(), before, buckets));
+            rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
             return settings.decontaminate() instanceof Decontamination.NGrams grams
                     ? decontaminated(rows, grams, buckets, folder)
                     : written(rows, buckets, folder);
@@ -167,8 +173,8 @@ public record Snapshot(
         // Persisted because the rows are scanned three times, and each scan would tokenize them again.
         org.apache.spark.sql.Dataset<Row> kept = rows.persist(StorageLevel.DISK_ONLY());
         try {
-            org.apache.spark.sql.Dataset<Row> heldOut =
-                    kept.where(col(Examined.HELD_OUT)).union(new OtherQuestions(this).rows(grams.benchmarks()));
+            org.apache.spark.sql.Dataset<Row> heldOut = kept.where(col(ValidatedRows.HELD_OUT))
+                    .union(new EvaluationQuestions(this).rows(grams.benchmarks()));
             return written(new Contamination(grams).marked(kept, heldOut), buckets, folder);
         } finally {
             kept.unpersist();
@@ -179,15 +185,15 @@ public record Snapshot(
         return new Storage(spark.hadoopConfiguration());
     }
 
-    private Origins origins() {
-        return new Origins(session(), storage());
+    private DataOrigins origins() {
+        return new DataOrigins(session(), storage());
     }
 
-    org.apache.spark.sql.Dataset<Row> examined(Origin origin, boolean heldOut, int buckets) {
+    org.apache.spark.sql.Dataset<Row> examined(DataOrigin origin, boolean heldOut, int buckets) {
         Source source =
                 Source.open(session(), settings, origin, needs.consumers().selection(settings));
         observed.declare(source.declared());
-        Examiner examiner = new Examiner(
+        RowValidator examiner = new RowValidator(
                 settings,
                 decoder(source, origin),
                 model == null ? null : Transfers.broadcast(spark, model),
@@ -196,10 +202,10 @@ public record Snapshot(
                 heldOut,
                 buckets,
                 observed);
-        return source.rows().mapPartitions(examiner, Encoders.row(Examined.SCHEMA));
+        return source.rows().mapPartitions(examiner, Encoders.row(ValidatedRows.SCHEMA));
     }
 
-    private RowDecoder decoder(Source source, Origin origin) {
+    private RowDecoder decoder(Source source, DataOrigin origin) {
         return hasMedia()
                 ? new MediaRows(
                         source.decoder(),
@@ -223,21 +229,21 @@ public record Snapshot(
 
     private List<Row> written(org.apache.spark.sql.Dataset<Row> rows, int buckets, Path folder) {
         spark.sc().setJobDescription("data");
-        return rows.repartition(buckets, lit(PartitionKeys.of(buckets)).apply(col(Examined.BUCKET)))
+        return rows.repartition(buckets, lit(PartitionKeys.of(buckets)).apply(col(ValidatedRows.BUCKET)))
                 .sortWithinPartitions(
-                        col(Examined.QUESTION), col(Examined.HELD_OUT).desc(), col(Examined.CONTENT))
+                        col(ValidatedRows.QUESTION), col(ValidatedRows.HELD_OUT).desc(), col(ValidatedRows.CONTENT))
                 .mapPartitions(writer(folder), Encoders.row(BucketFiles.TOLD))
                 .collectAsList();
     }
 
     private BucketWriter writer(Path folder) {
-        Map<Fate, Packer> packers = new EnumMap<>(Fate.class);
+        Map<RowStatus, Packer> packers = new EnumMap<>(RowStatus.class);
         for (Split split : Split.values()) {
             Packing packing = settings.preprocessing().packingOf(split);
             if (packing != Packing.NONE && model != null && needs.reply()) {
                 int longest = settings.maxTokensWithin(model.shape().maxPositions());
                 packers.put(
-                        split == Split.TRAIN ? Fate.TRAIN : Fate.HELD_OUT,
+                        split == Split.TRAIN ? RowStatus.TRAIN : RowStatus.HELD_OUT,
                         new Packer(packing, settings.maxTokens(), longest));
             }
         }
@@ -245,8 +251,8 @@ public record Snapshot(
                 hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
-    private SnapshotManifest manifest(List<Row> told, List<Origin> sources, List<String> fileSummary) {
-        SortedMap<Fate, Long> counts = new TreeMap<>();
+    private SnapshotManifest manifest(List<Row> told, List<DataOrigin> sources, List<String> fileSummary) {
+        SortedMap<RowStatus, Long> counts = new TreeMap<>();
         List<Part> parts = new ArrayList<>();
         SortedMap<String, Long> absent = new TreeMap<>();
         for (Row row : told) {
@@ -254,11 +260,11 @@ public record Snapshot(
                 absent.merge(row.getAs(BucketFiles.COLUMN), row.getAs(BucketFiles.ROWS), Long::sum);
                 continue;
             }
-            Fate fate = Fate.valueOf(row.getAs(BucketFiles.FATE));
+            RowStatus fate = RowStatus.valueOf(row.getAs(BucketFiles.FATE));
             long examples = row.getAs(BucketFiles.EXAMPLES);
             counts.merge(fate, row.getAs(BucketFiles.ROWS), Long::sum);
             if (examples > 0) {
-                Split split = fate == Fate.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
+                Split split = fate == RowStatus.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
                 parts.add(new Part(row.getAs(BucketFiles.FILE), split, examples, row.getAs(BucketFiles.BYTES)));
             }
         }
@@ -300,7 +306,7 @@ public record Snapshot(
     }
 
     private List<Dropped> dropped(List<Row> told) {
-        RowPlace places = new RowPlace(storage());
+        RowLocation places = new RowLocation(storage());
         return told.stream()
                 .filter(row -> !row.getAs(BucketFiles.REASON).equals(""))
                 .map(row -> {
@@ -313,8 +319,8 @@ public record Snapshot(
                 .toList();
     }
 
-    private static int buckets(List<Origin> origins) {
-        long bytes = origins.stream().mapToLong(Origin::bytes).sum();
+    private static int buckets(List<DataOrigin> origins) {
+        long bytes = origins.stream().mapToLong(DataOrigin::bytes).sum();
         return (int) (bytes / BUCKET_BYTES) + 1;
     }
 

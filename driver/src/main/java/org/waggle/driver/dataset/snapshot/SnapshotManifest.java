@@ -16,7 +16,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.SourceFile;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
 
 /**
  * Lists a snapshot's contents. It is written last, as {@code manifest.json}, and commits the snapshot.
@@ -34,7 +34,7 @@ import org.waggle.driver.dataset.validation.Fate;
 public record SnapshotManifest(
         int version,
         String settings,
-        SortedMap<Fate, Long> counts,
+        SortedMap<RowStatus, Long> counts,
         List<Part> parts,
         List<SourceFile> sources,
         List<Dropped> dropped,
@@ -76,7 +76,7 @@ public record SnapshotManifest(
 
     /** Whether any row remains to train on; packs without a trained token do not. */
     public boolean hasTrainingExamples() {
-        return counts.containsKey(Fate.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
+        return counts.containsKey(RowStatus.TRAIN) && parts.stream().anyMatch(part -> part.split() == Split.TRAIN);
     }
 
     /** Writes the manifest, which commits the snapshot in the folder. */

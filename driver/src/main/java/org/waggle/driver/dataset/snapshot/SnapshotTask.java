@@ -13,7 +13,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
 
@@ -55,7 +55,7 @@ public record SnapshotTask(
     /** Returns this task without the problems whose completion is labelled as bad. */
     public SnapshotTask withoutNegatives() {
         List<Part> rest = parts.stream()
-                .filter(part -> !part.file().startsWith(BucketFiles.prefix(Fate.NEGATIVE)))
+                .filter(part -> !part.file().startsWith(BucketFiles.prefix(RowStatus.NEGATIVE)))
                 .toList();
         return new SnapshotTask(settings, hadoop, folder, rest, absent, sourceColumns, id);
     }

@@ -7,7 +7,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Problem;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.tokenizer.LengthLimit;
 
 /** Writes the rows that one bucket has of one split, packed if there is a packer. */
@@ -41,7 +41,7 @@ final class SplitFile implements AutoCloseable {
     }
 
     /** Finishes the file, and describes it as a row of {@link BucketFiles#TOLD}. */
-    Row finish(Fate fate, long rows) throws IOException {
+    Row finish(RowStatus fate, long rows) throws IOException {
         flush();
         return RowFactory.create(
                 fate.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);

@@ -43,7 +43,7 @@ final class ArrowRecords implements DataRecord.Reader {
         // Arrow's file format is a stream between a magic number and a footer.
         boolean hasMagic = Arrays.equals(Arrays.copyOf(head, FILE_MAGIC.length), FILE_MAGIC);
         if (!hasMagic && !Arrays.equals(Arrays.copyOf(head, MESSAGE_MARKER.length), MESSAGE_MARKER)) {
-            ForeignFile.refusePlaceholder(file.path(), new String(head, StandardCharsets.UTF_8));
+            FileFormatCheck.refusePlaceholder(file.path(), new String(head, StandardCharsets.UTF_8));
             throw new IOException("it is not an Arrow file");
         }
         InputStream in = file.open();

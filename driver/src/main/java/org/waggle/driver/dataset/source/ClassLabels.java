@@ -23,10 +23,10 @@ import org.waggle.executor.task.RowTask;
  */
 public record ClassLabels(Map<String, List<String>> names) {
     /** Returns the class names of the prompt's column; empty if it has none. */
-    public static List<String> ofPrompt(Storage storage, RowTask settings, Origin origin) {
+    public static List<String> ofPrompt(Storage storage, RowTask settings, DataOrigin origin) {
         if (settings instanceof Dataset dataset
                 && dataset.format() == DataFormat.PARQUET
-                && origin instanceof Origin.Files files
+                && origin instanceof DataOrigin.Files files
                 && !files.found().isEmpty()) {
             return read(storage, files.found().get(0).getPath())
                     .names()
@@ -49,7 +49,7 @@ public record ClassLabels(Map<String, List<String>> names) {
             }
             return new ClassLabels(names);
         } catch (IOException e) {
-            throw DataLook.unreadable(file, e);
+            throw FileSchemaInference.unreadable(file, e);
         }
     }
 

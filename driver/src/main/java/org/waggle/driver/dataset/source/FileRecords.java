@@ -57,7 +57,7 @@ record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage ha
         DataText text = DataText.open(file);
         boolean isRead = false;
         try {
-            ForeignFile.refuse(part.path(), text.head());
+            FileFormatCheck.refuse(part.path(), text.head());
             boolean isLines = format == DataFormat.TEXT
                     || (format == DataFormat.JSONL && JsonLayout.isLines(text.head(), text.isShort()));
             if (isLines && !part.isWhole() && text.isUtf8() && file.isCuttable()) {
@@ -80,7 +80,7 @@ record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage ha
         if (format == DataFormat.CSV) {
             return new CsvRecords(Storage.shown(part.path()), text, wanted);
         }
-        return isLines ? new TextLines(text) : new JsonValues(text);
+        return isLines ? new TextLines(text) : new JsonObjectReader(text);
     }
 
     /** Iterates over the rows of several file parts, opening one at a time. */

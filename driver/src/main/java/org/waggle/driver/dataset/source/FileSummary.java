@@ -22,7 +22,8 @@ public final class FileSummary {
     private FileSummary() {}
 
     /** Returns one line for each group of files with the same use and split. */
-    public static List<String> lines(Storage storage, Dataset settings, Origin train, Optional<Origin> heldOut) {
+    public static List<String> lines(
+            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
         return lines(storage, settings, train, heldOut, false);
     }
 
@@ -32,7 +33,7 @@ public final class FileSummary {
      * @param hasImagePaths whether rows may name image files
      */
     public static List<String> lines(
-            Storage storage, Dataset settings, Origin train, Optional<Origin> heldOut, boolean hasImagePaths) {
+            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut, boolean hasImagePaths) {
         DataFiles finder = new DataFiles(storage, settings.format());
         Map<String, DataFile> files = new LinkedHashMap<>();
         finder.list(settings.path()).forEach(file -> files.put(uri(file), file));
@@ -74,7 +75,7 @@ public final class FileSummary {
         return file.note().isEmpty() ? file.as(file.use(), "not in the train split") : file;
     }
 
-    private static List<DataFile> remove(Map<String, DataFile> files, Origin origin) {
+    private static List<DataFile> remove(Map<String, DataFile> files, DataOrigin origin) {
         return origin.files().stream()
                 .map(file -> files.remove(file.path()))
                 .filter(Objects::nonNull)

@@ -27,7 +27,7 @@ record FirstRows(Storage storage, DataFormat format, FileStatus file) {
             read(records(), schema::add);
             return schema;
         } catch (IOException e) {
-            throw DataLook.unreadable(file.getPath(), e);
+            throw FileSchemaInference.unreadable(file.getPath(), e);
         }
     }
 
@@ -46,7 +46,7 @@ record FirstRows(Storage storage, DataFormat format, FileStatus file) {
                         }
                     });
         } catch (IOException | ParquetRuntimeException e) {
-            throw DataLook.unreadable(file.getPath(), e);
+            throw FileSchemaInference.unreadable(file.getPath(), e);
         }
         return paths;
     }

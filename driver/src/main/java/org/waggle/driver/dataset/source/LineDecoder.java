@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import org.apache.spark.sql.Row;
 import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.dataset.schema.Values;
 import org.waggle.executor.task.DataFormat;
 
 /**
@@ -67,7 +67,7 @@ record LineDecoder(DataFormat format) implements RowDecoder {
             String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
             return JSON.createObjectNode().put(TEXT, text);
         } catch (CharacterCodingException e) {
-            throw new BadRow(ForeignFile.NOT_UTF8);
+            throw new BadRow(FileFormatCheck.NOT_UTF8);
         }
     }
 
@@ -83,10 +83,10 @@ record LineDecoder(DataFormat format) implements RowDecoder {
             }
             throw new BadRow("it cannot be read as JSON (%s)", said(e));
         } catch (IOException e) {
-            throw new BadRow(ForeignFile.NOT_UTF8);
+            throw new BadRow(FileFormatCheck.NOT_UTF8);
         }
         if (!node.isObject()) {
-            throw new BadRow("it is not a JSON object but %s", Values.kind(node));
+            throw new BadRow("it is not a JSON object but %s", RowValues.kind(node));
         }
         return node;
     }

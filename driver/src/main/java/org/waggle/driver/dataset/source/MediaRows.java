@@ -11,7 +11,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -64,7 +64,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
 
     /** Returns the top-level column that has a role, as the row spells it. */
     private Optional<String> column(JsonNode row, String role) throws BadRow {
-        return ColumnPath.step(Values.names(row), settings.columns().getOrDefault(role, ""))
+        return ColumnPath.step(RowValues.names(row), settings.columns().getOrDefault(role, ""))
                 .filter(step -> step.rest().isEmpty())
                 .map(ColumnPath.Step::column);
     }
@@ -87,7 +87,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
         Map<String, String> extra = new TreeMap<>();
         row.properties().stream()
                 .filter(column -> !column.getValue().isNull())
-                .forEach(column -> extra.put(column.getKey(), Values.shown(column.getValue())));
+                .forEach(column -> extra.put(column.getKey(), RowValues.shown(column.getValue())));
         extra.remove(settings.columns().getOrDefault(RowTask.PROMPT, ""));
         extra.remove(ImageColumns.IMAGE);
         extra.keySet().removeAll(ReservedExtra.KEYS);

@@ -102,7 +102,7 @@ record ParquetFiles(SparkSession spark, List<FileStatus> files) {
             }
             return largest;
         } catch (IOException e) {
-            throw DataLook.unreadable(file, e);
+            throw FileSchemaInference.unreadable(file, e);
         }
     }
 
@@ -110,7 +110,7 @@ record ParquetFiles(SparkSession spark, List<FileStatus> files) {
         try (ParquetFileReader reader = new ParquetSchema(storage(), file).open()) {
             return reader.getFooter();
         } catch (IOException e) {
-            throw DataLook.unreadable(file, e);
+            throw FileSchemaInference.unreadable(file, e);
         }
     }
 

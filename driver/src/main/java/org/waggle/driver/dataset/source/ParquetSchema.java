@@ -84,7 +84,7 @@ record ParquetSchema(Storage storage, Path file) {
         } catch (RuntimeException e) {
             // Parquet reports a wrong magic number as a plain RuntimeException.
             try (DataText text = DataText.open(new PackedFile(storage, file))) {
-                ForeignFile.refusePlaceholder(file, text.head());
+                FileFormatCheck.refusePlaceholder(file, text.head());
             }
             throw new IOException("it is not a Parquet file, or it is truncated", e);
         }
@@ -99,8 +99,8 @@ record ParquetSchema(Storage storage, Path file) {
     private static JsonNode element(Type type) {
         if (type.isPrimitive()) {
             return type.asPrimitiveType().getPrimitiveTypeName().javaType.isPrimitive()
-                    ? TableLook.ANY_SCALAR
-                    : TableLook.ANY_TEXT;
+                    ? TableSchemaInference.ANY_SCALAR
+                    : TableSchemaInference.ANY_TEXT;
         }
         GroupType group = type.asGroupType();
         if (isList(group)) {

@@ -65,8 +65,8 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     private static final Column PATH = col("_metadata.file_path");
 
     /** Opens the rows lazily, reading only metadata such as column names. */
-    public static Source open(SparkSession spark, RowTask settings, Origin origin, Selection selection) {
-        return origin instanceof Origin.Rows table
+    public static Source open(SparkSession spark, RowTask settings, DataOrigin origin, Selection selection) {
+        return origin instanceof DataOrigin.Rows table
                 ? columns(
                         table.rows(),
                         table.rows().schema(),
@@ -74,7 +74,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
                         selection,
                         lit(""),
                         lit(null).cast(DataTypes.LongType))
-                : open(spark, (Dataset) settings, ((Origin.Files) origin).found(), selection);
+                : open(spark, (Dataset) settings, ((DataOrigin.Files) origin).found(), selection);
     }
 
     private static Source open(SparkSession spark, Dataset settings, List<FileStatus> files, Selection selection) {

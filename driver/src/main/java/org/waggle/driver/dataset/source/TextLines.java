@@ -34,7 +34,7 @@ final class TextLines implements DataRecord.Reader {
         }
         return line.indexOf(DataText.UNDECODABLE) < 0
                 ? DataRecord.ofLine(line.getBytes(UTF_8), number)
-                : DataRecord.wrong(number, ForeignFile.NOT_UTF8);
+                : DataRecord.wrong(number, FileFormatCheck.NOT_UTF8);
     }
 
     /** Consumes a line. Unlike {@code BufferedReader.readLine}, it stops collecting once it is past the limit. */

@@ -4,16 +4,16 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
-import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.RowLocation;
 
 /** Tracks a partition's invalid rows, keeping the location of the first one for each reason. */
 final class BadRows {
     private static final int MOST_REASONS = 8;
 
-    private final RowPlace place;
+    private final RowLocation place;
     private final Set<String> reasons = new HashSet<>();
 
-    BadRows(RowPlace place) {
+    BadRows(RowLocation place) {
         this.place = place;
     }
 
@@ -21,7 +21,7 @@ final class BadRows {
     Row dropped(Row row, String reason) {
         boolean isFirst = reasons.size() < MOST_REASONS && reasons.add(reason);
         return isFirst
-                ? Examined.invalid(reason, place.kept(row), TaskContext.getPartitionId())
-                : Examined.invalid(reason);
+                ? ValidatedRows.invalid(reason, place.kept(row), TaskContext.getPartitionId())
+                : ValidatedRows.invalid(reason);
     }
 }

@@ -15,7 +15,7 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /** Reports inferred column roles that train on something else than TRL would, or than the data suggest. */
-record ColumnHints(RowTask settings, Needs needs, Schema schema) {
+record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
     private static final Pattern CLASSES =
             Pattern.compile("(?i)\\s*(category|class|intent|sentiment|topic|emotion|tag|labels?)(_\\w+)?\\s*");
 

@@ -18,7 +18,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.score.WhereAnswered;
+import org.waggle.executor.score.GroundTruthOnly;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -61,7 +61,7 @@ public record Consumers(
         phases.stream()
                 .filter(phase -> phase.signals().contains(TrainingSignal.REWARDS))
                 .forEach(phase ->
-                        rewards.putAll(WhereAnswered.wrap(recipe.of(phase).rewards())));
+                        rewards.putAll(GroundTruthOnly.wrap(recipe.of(phase).rewards())));
         OfSplit train = new OfSplit(
                 rewards,
                 longest(phases.stream()
@@ -70,7 +70,7 @@ public record Consumers(
         OfSplit heldOut = recipe.evaluators().isEmpty() || phases.stream().anyMatch(PhaseRecipe::hasOwnTask)
                 ? OfSplit.NONE
                 : new OfSplit(
-                        WhereAnswered.wrap(recipe.rewards()),
+                        GroundTruthOnly.wrap(recipe.rewards()),
                         longest(recipe.evaluators().values().stream().map(Evaluator::sampling)));
         List<Map<String, Reward>> everywhere = Stream.of(
                         Stream.of(recipe.rewards()),
@@ -92,7 +92,7 @@ public record Consumers(
     }
 
     static Consumers of(Map<String, Reward> rewards) {
-        OfSplit scored = new OfSplit(WhereAnswered.wrap(rewards), 0);
+        OfSplit scored = new OfSplit(GroundTruthOnly.wrap(rewards), 0);
         return new Consumers(
                 List.of(), scored, scored, anyTakesSourceColumns(rewards), TrlReward.isIn(rewards), false, false);
     }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
-import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.RowLocation;
 
 /** Counts the rows of one partition that have each {@link RowHint}, and keeps the first of them. */
 public final class HintCounts {
@@ -20,7 +20,7 @@ public final class HintCounts {
     /**
      * The rows of a partition with one hint.
      *
-     * @param example the first of them, as {@link RowPlace#kept} gives it
+     * @param example the first of them, as {@link RowLocation#kept} gives it
      */
     public record Count(RowHint hint, int partition, long rows, String text, Row example) implements Serializable {
         Count plus(long more) {
@@ -39,7 +39,7 @@ public final class HintCounts {
     /** A row gets its field names from a shuffle, which this one does not pass through. */
     private static Row withSchema(Row kept) {
         return new GenericRowWithSchema(
-                IntStream.range(0, kept.size()).mapToObj(kept::get).toArray(), RowPlace.KEPT);
+                IntStream.range(0, kept.size()).mapToObj(kept::get).toArray(), RowLocation.KEPT);
     }
 
     Collection<Count> all() {
@@ -47,7 +47,7 @@ public final class HintCounts {
     }
 
     /** Returns one line for each hint. A partition that was computed twice counts once. */
-    static List<String> lines(List<Count> counts, RowPlace places) {
+    static List<String> lines(List<Count> counts, RowLocation places) {
         Map<RowHint, Map<Integer, Count>> byHint = new EnumMap<>(RowHint.class);
         counts.forEach(count ->
                 byHint.computeIfAbsent(count.hint(), hint -> new TreeMap<>()).put(count.partition(), count));

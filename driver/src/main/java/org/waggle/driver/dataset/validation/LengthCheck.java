@@ -8,7 +8,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.EpisodeFormat;
@@ -20,7 +20,7 @@ import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** Applies the length limits to the rows of one split. */
-record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) {
+record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Split split) {
 
     /**
      * A row after truncation.
@@ -108,7 +108,7 @@ record LengthCheck(RowTask settings, Needs needs, ModelSpec model, Split split) 
 
     /** Returns the sequences that the phases train on. A held-out row may lack some. */
     private List<TrainingSequence> sequences(Problem problem) {
-        Replies replies = new Replies(TokenizerCache.prompts(model));
+        CompletionEncoder replies = new CompletionEncoder(TokenizerCache.prompts(model));
         Seed any = new Seed(0);
         List<TrainingSequence> sequences = new ArrayList<>();
         if (needs.reply()) {

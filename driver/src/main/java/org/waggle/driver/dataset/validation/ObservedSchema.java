@@ -10,9 +10,9 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.schema.Values;
-import org.waggle.driver.dataset.source.RowPlace;
+import org.waggle.driver.dataset.source.RowLocation;
 import org.waggle.executor.task.RowTask;
 
 /**
@@ -53,9 +53,9 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
     }
 
     /** Returns the hints about the columns and rows, a line each; call it on the driver after the job. */
-    public List<String> hintLines(RowTask settings, Needs needs, Storage storage) {
+    public List<String> hintLines(RowTask settings, RequiredColumns needs, Storage storage) {
         List<String> lines = new ArrayList<>(new ColumnHints(settings, needs, merged()).lines());
-        lines.addAll(HintCounts.lines(hints.value(), new RowPlace(storage)));
+        lines.addAll(HintCounts.lines(hints.value(), new RowLocation(storage)));
         return lines;
     }
 
@@ -65,7 +65,7 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
         partitions.value().stream()
                 .sorted()
                 .map(JsonNodeFactory.instance::textNode)
-                .map(Values::parsed)
+                .map(RowValues::parsed)
                 .forEach(schema::add);
         return schema;
     }

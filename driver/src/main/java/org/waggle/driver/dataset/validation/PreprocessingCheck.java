@@ -14,7 +14,7 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** Refuses truncation and preprocessing settings that the readers of a dataset cannot honor. */
-public record PreprocessingCheck(RowTask settings, Needs needs, ModelSpec model) {
+public record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec model) {
 
     /**
      * Checks the settings.

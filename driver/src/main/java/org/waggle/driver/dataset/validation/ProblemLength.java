@@ -7,7 +7,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -29,7 +29,7 @@ record ProblemLength(int prompt, int total) {
      * @throws RunException if the model's tokenizer or chat template cannot represent it
      */
     static ProblemLength of(ModelSpec model, RowTask settings, Problem problem) {
-        Replies replies = new Replies(TokenizerCache.prompts(model));
+        CompletionEncoder replies = new CompletionEncoder(TokenizerCache.prompts(model));
         replies.prompts().validate(problem);
         int prompt = replies.prompts().tokens(problem).length;
         if (model.shape() instanceof MediaShape media) {
@@ -73,7 +73,7 @@ record ProblemLength(int prompt, int total) {
                     "Missing value: completion (SFT needs the column with the %s data in task.columns)",
                     model.mediaType());
         }
-        int tokens = new Replies(TokenizerCache.prompts(model))
+        int tokens = new CompletionEncoder(TokenizerCache.prompts(model))
                 .conversation(problem, problem.answer())
                 .totalLength();
         return new ProblemLength(prompt, Math.max(total, tokens));

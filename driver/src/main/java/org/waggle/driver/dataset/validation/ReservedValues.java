@@ -8,17 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.waggle.common.data.Problem;
-import org.waggle.driver.dataset.format.Messages;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.format.RowMessages;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Adds the {@link ReservedExtra} values that depend on how the recipe uses a row. */
-public record ReservedValues(RowTask settings, Needs needs) {
+public record ReservedValues(RowTask settings, RequiredColumns needs) {
     private static final List<String> OWN_ARGUMENTS = List.of(RowTask.MESSAGES, RowTask.CHOSEN, RowTask.REJECTED);
 
     /** Returns a problem with all columns of its row, as an environment or a reward receives them in training. */
-    public static Problem withColumns(Needs needs, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
+    public static Problem withColumns(
+            RequiredColumns needs, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
         return new ReservedValues(settings, needs).added(row, typed, problem, true);
     }
 
@@ -33,7 +34,7 @@ public record ReservedValues(RowTask settings, Needs needs) {
         boolean isWholeConversation = settings.columns().containsKey(RowTask.MESSAGES)
                 && !settings.columns().containsKey(RowTask.COMPLETION)
                 && extra.containsKey(RowTask.COMPLETION);
-        if (needs.reply() && !isWholeConversation && Messages.hasAssistantTurn(problem.chat())) {
+        if (needs.reply() && !isWholeConversation && RowMessages.hasAssistantTurn(problem.chat())) {
             extra.put(ReservedExtra.TRAINED, ReservedExtra.COMPLETION_ONLY);
         }
         if (settings.hasPreferences() && (hasTemplate || !problem.chat().isEmpty())) {
@@ -41,7 +42,7 @@ public record ReservedValues(RowTask settings, Needs needs) {
         }
         if (needs.consumers().takeSourceColumns()) {
             ObjectNode columns = JsonNodeFactory.instance.objectNode();
-            sourceColumns(Values.names(row)).forEach(name -> columns.set(name, row.get(name)));
+            sourceColumns(RowValues.names(row)).forEach(name -> columns.set(name, row.get(name)));
             extra.put(ReservedExtra.COLUMNS, columns.toString());
         }
         if (needs.consumers().takeTypedRows()) {

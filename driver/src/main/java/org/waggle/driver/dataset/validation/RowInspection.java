@@ -11,9 +11,9 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.driver.dataset.format.Messages;
 import org.waggle.driver.dataset.format.RenderedChat;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.format.RowMessages;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
@@ -27,7 +27,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  *
  * @param hasStructArguments whether the table stores tool call arguments as a struct
  */
-record RowInspection(RowTask settings, Needs needs, ModelSpec model, boolean hasStructArguments) {
+record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, boolean hasStructArguments) {
     private static final List<String> COMPLETIONS = List.of(
             RowTask.COMPLETION,
             RowTask.CHOSEN,
@@ -70,7 +70,7 @@ record RowInspection(RowTask settings, Needs needs, ModelSpec model, boolean has
             inspectArguments(problem, found);
             flaw(problem).ifPresent(flaw -> found.put(RowHint.TRAINED_ANYWAY, flaw));
         }
-        if (read.chat().isEmpty() && Messages.isConversation(new TextNode(read.prompt()))) {
+        if (read.chat().isEmpty() && RowMessages.isConversation(new TextNode(read.prompt()))) {
             found.remove(RowHint.TEXT_TEMPLATED);
             found.put(RowHint.MESSAGES_AS_TEXT, settings.columns().getOrDefault(RowTask.PROMPT, RowTask.PROMPT));
         }
@@ -114,7 +114,7 @@ record RowInspection(RowTask settings, Needs needs, ModelSpec model, boolean has
     private void inspectArguments(Problem problem, Map<RowHint, String> found) {
         Stream.concat(Stream.of(problem.chat().json()), trainedTexts(problem))
                 .filter(json -> json.contains("\"tool_calls\""))
-                .flatMap(json -> Values.parsed(new TextNode(json)).findValues("arguments").stream())
+                .flatMap(json -> RowValues.parsed(new TextNode(json)).findValues("arguments").stream())
                 .forEach(arguments -> {
                     arguments.properties().stream()
                             .filter(argument -> argument.getValue().isNull())

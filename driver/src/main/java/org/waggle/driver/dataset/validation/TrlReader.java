@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.dataset.format.TrlRow;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.prompt.TrlTokens;
 import org.waggle.executor.task.Preprocessing;
@@ -24,7 +24,7 @@ import org.waggle.executor.tokenizer.MaskedTokens;
  * @param rules which tokens are trained
  * @param needs whether rows are SFT examples, pairs or prompts
  */
-public record TrlReader(RowTask settings, Preprocessing.Trl rules, Needs needs) {
+public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColumns needs) {
 
     private static final int IGNORED_LABEL = -100;
 
@@ -109,7 +109,7 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, Needs needs) 
     }
 
     private int[] integers(JsonNode json, String role) throws BadRow {
-        JsonNode list = Values.present(json, column(role));
+        JsonNode list = RowValues.present(json, column(role));
         if (!list.isArray() || !Json.elements(list).allMatch(item -> item.isInt() || item.isBoolean())) {
             throw new BadRow("column '%s' must be a list of integers", column(role));
         }

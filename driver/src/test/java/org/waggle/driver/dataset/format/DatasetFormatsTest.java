@@ -203,7 +203,7 @@ class DatasetFormatsTest {
             StringBuilder transcript = new StringBuilder();
             for (int i = 0; i < 2 + 2 * seed.below(4); i++) {
                 String text = pick(texts, seed.at(i));
-                turns.add(Messages.message(i % 2 == 0 ? "user" : "assistant", text));
+                turns.add(RowMessages.message(i % 2 == 0 ? "user" : "assistant", text));
                 transcript
                         .append(i % 2 == 0 ? "\n\nHuman: " : "\n\nAssistant: ")
                         .append(text);

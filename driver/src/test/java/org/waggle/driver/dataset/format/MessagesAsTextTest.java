@@ -46,6 +46,6 @@ class MessagesAsTextTest {
     }
 
     private static JsonNode read(String cell) throws BadRow {
-        return Messages.of(Json.tree(Map.of("prompt", cell)), "prompt");
+        return RowMessages.of(Json.tree(Map.of("prompt", cell)), "prompt");
     }
 }

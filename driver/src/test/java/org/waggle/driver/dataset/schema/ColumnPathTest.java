@@ -55,7 +55,7 @@ class ColumnPathTest {
             a.b  | {'a': '[b=1]'}        | column 'a' is text (must be JSON that has 'b')
             """)
     void whatIsThereInsteadIsTold(String name, String json, String reason) {
-        assertThat(catchThrowableOfType(BadRow.class, () -> Values.present(row(json), name))
+        assertThat(catchThrowableOfType(BadRow.class, () -> RowValues.present(row(json), name))
                         .reason())
                 .isEqualTo(reason);
     }

@@ -17,7 +17,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
 import org.waggle.driver.dataset.source.SourceFile;
-import org.waggle.driver.dataset.validation.Fate;
+import org.waggle.driver.dataset.validation.RowStatus;
 
 class SnapshotManifestTest {
     private static final Storage STORAGE = new Storage(new Configuration());
@@ -33,7 +33,7 @@ class SnapshotManifestTest {
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
                 "Dataset[…]",
-                new TreeMap<>(Map.of(Fate.TRAIN, 9L, Fate.HELD_OUT, 2L, Fate.DUPLICATE, 1L)),
+                new TreeMap<>(Map.of(RowStatus.TRAIN, 9L, RowStatus.HELD_OUT, 2L, RowStatus.DUPLICATE, 1L)),
                 List.of(new Part("train-00000.parquet", Split.TRAIN, 9, 4)),
                 List.of(new SourceFile("file:/data.jsonl", 120, 1_700_000_000_000L)),
                 List.of(),
@@ -88,7 +88,7 @@ class SnapshotManifestTest {
         SnapshotManifest manifest = new SnapshotManifest(
                 SnapshotManifest.VERSION,
                 "Dataset[…]",
-                new TreeMap<>(Map.of(Fate.TRAIN, 9L, Fate.INVALID, 1203L)),
+                new TreeMap<>(Map.of(RowStatus.TRAIN, 9L, RowStatus.INVALID, 1203L)),
                 List.of(),
                 List.of(),
                 List.of(

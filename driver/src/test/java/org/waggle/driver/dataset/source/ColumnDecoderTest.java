@@ -6,14 +6,14 @@ import java.util.List;
 import org.apache.spark.sql.RowFactory;
 import org.junit.jupiter.api.Test;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.source.ColumnDecoder.Column;
 import org.waggle.driver.dataset.source.ColumnDecoder.Kind;
 
 class ColumnDecoderTest {
     private static String number(String text) throws BadRow {
         ColumnDecoder decoder = new ColumnDecoder(List.of(new Column("a", Kind.NUMBER, List.of())), false);
-        return Values.shown(decoder.decode(RowFactory.create(text)).path("a"));
+        return RowValues.shown(decoder.decode(RowFactory.create(text)).path("a"));
     }
 
     @Test

@@ -30,7 +30,7 @@ class FolderLayoutTest {
             Files.createDirectories(file.getParent());
             Files.writeString(file, name.endsWith(".json") ? "{}" : "some rows");
         }
-        return new DataFiles(STORAGE, new DataLook(STORAGE, folder.toString()).format());
+        return new DataFiles(STORAGE, new FileSchemaInference(STORAGE, folder.toString()).format());
     }
 
     private String names(DataFiles files, DataFile.Use use) {

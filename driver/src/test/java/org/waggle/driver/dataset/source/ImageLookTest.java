@@ -30,8 +30,8 @@ class ImageLookTest {
     @TempDir
     private Path folder;
 
-    private DataLook look() {
-        return new DataLook(storage, folder.toString(), () -> true);
+    private FileSchemaInference look() {
+        return new FileSchemaInference(storage, folder.toString(), () -> true);
     }
 
     private ImageLayout layout() {

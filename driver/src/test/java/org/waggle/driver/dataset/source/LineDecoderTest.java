@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.driver.dataset.schema.BadRow;
-import org.waggle.driver.dataset.schema.Values;
+import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.executor.task.DataFormat;
 
 class LineDecoderTest {
@@ -28,13 +28,13 @@ class LineDecoderTest {
 
     @Test
     void numbersKeepTheirDigits() throws BadRow {
-        assertThat(Values.any(JSONL.decode(row("{\"a\": 12345678901234567890.50}")), "a"))
+        assertThat(RowValues.any(JSONL.decode(row("{\"a\": 12345678901234567890.50}")), "a"))
                 .isEqualTo("12345678901234567890.50");
     }
 
     @Test
     void aLineOfTextIsOneColumn() throws BadRow {
-        assertThat(Values.text(TEXT.decode(row("Wie geht's, Bär?")), "text")).isEqualTo("Wie geht's, Bär?");
+        assertThat(RowValues.text(TEXT.decode(row("Wie geht's, Bär?")), "text")).isEqualTo("Wie geht's, Bär?");
     }
 
     @Test

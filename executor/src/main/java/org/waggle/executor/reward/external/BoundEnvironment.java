@@ -56,7 +56,7 @@ record BoundEnvironment(
         Group noted = group.with(IntStream.range(0, own.size())
                 .mapToObj(i -> withLists(group.completions().get(i), extras.get(i)))
                 .toList());
-        try (Loans loans = new Loans(own)) {
+        try (InstanceRelay loans = new InstanceRelay(own)) {
             for (TrlCall reward : liveRewards()) {
                 Seed seed =
                         own.get(0).groupSeed().at("reward").at(reward.reward().function());

@@ -136,7 +136,7 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
             throws TimeoutException {
         try {
             try {
-                return Reply.checked(spec.toString(), response.get(seconds, TimeUnit.SECONDS));
+                return RewardResponse.checked(spec.toString(), response.get(seconds, TimeUnit.SECONDS));
             } catch (ExecutionException e) {
                 String exitCode = process.exitCode();
                 process.end(e);

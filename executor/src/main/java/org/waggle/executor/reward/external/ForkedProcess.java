@@ -56,7 +56,8 @@ final class ForkedProcess extends Process {
                         .objectNode()
                         .put("folder", pipes.toString())
                         .toString();
-                JsonNode child = Reply.checked(NAME, parent.send(request).get(seconds, TimeUnit.SECONDS));
+                JsonNode child =
+                        RewardResponse.checked(NAME, parent.send(request).get(seconds, TimeUnit.SECONDS));
                 ProcessHandle handle = ProcessHandle.of(child.path("pid").asLong())
                         .orElseThrow(() -> new IOException("its process is not visible to Java"));
                 return new ForkedProcess(parent, handle, pipes);
@@ -105,7 +106,7 @@ final class ForkedProcess extends Process {
     @Override
     public int waitFor() throws InterruptedException {
         try {
-            return Reply.json(NAME, reaped().get()).path("code").asInt(UNKNOWN_EXIT_CODE);
+            return RewardResponse.json(NAME, reaped().get()).path("code").asInt(UNKNOWN_EXIT_CODE);
         } catch (ExecutionException e) {
             return UNKNOWN_EXIT_CODE;
         }

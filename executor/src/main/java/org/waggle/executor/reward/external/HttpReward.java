@@ -51,9 +51,9 @@ public record HttpReward(
     @Override
     public Scores score(Group group, StepContext context) {
         Service service = new Service(url, headers, timeoutSeconds, retries);
-        String body = service.body(service.post(Columns.of(group).toString()));
+        String body = service.body(service.post(RewardRequest.of(group).toString()));
         try {
-            return Reply.parse(service.name(), body);
+            return RewardResponse.parse(service.name(), body);
         } catch (RunException e) {
             // Masking the body before it is parsed could change a score.
             throw new RunException(e.kind(), service.redact(String.valueOf(e.getMessage())));

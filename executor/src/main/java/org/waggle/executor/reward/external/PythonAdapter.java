@@ -46,7 +46,7 @@ public final class PythonAdapter implements AutoCloseable {
                 .set("arguments", Json.tree(arguments));
         String name = "function " + component.function() + PythonCode.origin(component.file());
         PythonCalls calls = PythonCalls.of(program.run(), List.of(program.file(), program.executable(), slot));
-        return Reply.checked(
+        return RewardResponse.checked(
                 name, calls.call(name, () -> program.start(name), request.toString(), component.timeoutSeconds()));
     }
 

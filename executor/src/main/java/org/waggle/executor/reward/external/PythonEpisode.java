@@ -75,7 +75,7 @@ final class PythonEpisode implements Episode {
 
     private void reset(Problem problem) {
         ObjectNode request = calls().withEnvironment("open").put("seed", group.bits());
-        request.setAll(Columns.row(problem));
+        request.setAll(RewardRequest.row(problem));
         request.set("prompt", TrlArguments.prompt(problem));
         JsonNode response = send(request, "reset", !isStateless());
         className = response.path("class").asText();

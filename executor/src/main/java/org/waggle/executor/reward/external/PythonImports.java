@@ -35,7 +35,7 @@ public final class PythonImports {
                         .putNull("arguments")
                         .toString();
                 String response = worker.call(file, start, request, timeoutSeconds);
-                interpreter = Reply.checked("import of %s from %s".formatted(name, file), response)
+                interpreter = RewardResponse.checked("import of %s from %s".formatted(name, file), response)
                         .path("interpreter")
                         .asText();
             }

@@ -170,7 +170,7 @@ final class PythonProcess {
                 if (response != null) {
                     response.complete(parts[1]);
                 } else if (parts.length == 2 && parts[0].equals("ask")) {
-                    Loans.relay(parts[1], this);
+                    InstanceRelay.relay(parts[1], this);
                 }
             }
             fail(new EOFException());

@@ -66,15 +66,17 @@ public record PythonReward(
     @Override
     public Scores score(Group group, StepContext context) {
         ObjectNode request = JsonNodeFactory.instance.objectNode();
-        request.put("convention", "python").put("function", function).put("has_outputs", Columns.hasOutputs(group));
-        request.set("text", Columns.of(group, context.optionalColumns()));
-        request.set("typed", Columns.typed(group));
-        return Reply.parse(toString(), call(request));
+        request.put("convention", "python")
+                .put("function", function)
+                .put("has_outputs", RewardRequest.hasOutputs(group));
+        request.set("text", RewardRequest.of(group, context.optionalColumns()));
+        request.set("typed", RewardRequest.typed(group));
+        return RewardResponse.parse(toString(), call(request));
     }
 
     @Override
     public void requireOutputs() {
-        Reply.checked(
+        RewardResponse.checked(
                 toString(),
                 call(JsonNodeFactory.instance
                         .objectNode()

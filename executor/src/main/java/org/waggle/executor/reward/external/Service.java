@@ -92,7 +92,7 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
 
     /** Returns this JVM's HTTP client, for protocols other than {@link #post}. */
     public static HttpClient client() {
-        return Attempts.CLIENT;
+        return RetryingRequest.CLIENT;
     }
 
     /**
@@ -159,8 +159,8 @@ public record Service(String url, Map<String, String> headers, int timeoutSecond
         return Secrets.mask(text, secrets);
     }
 
-    private Attempts attempts() {
-        return new Attempts(name(), timeoutSeconds, retries);
+    private RetryingRequest attempts() {
+        return new RetryingRequest(name(), timeoutSeconds, retries);
     }
 
     private String expandedUrl() {

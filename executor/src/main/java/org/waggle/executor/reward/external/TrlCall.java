@@ -42,7 +42,7 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
         List<JsonNode> stored = group.completions().stream()
                 .map(completion -> completion.extra().get(resultKey()))
                 .filter(Objects::nonNull)
-                .map(result -> Reply.json(reward.toString(), result))
+                .map(result -> RewardResponse.json(reward.toString(), result))
                 .toList();
         List<JsonNode> results = stored.size() == group.size()
                 ? stored
@@ -110,14 +110,14 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
     }
 
     private JsonNode send(String convention, ObjectNode request) {
-        return Reply.checked(
+        return RewardResponse.checked(
                 reward.toString(),
                 program.calls()
                         .call(reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
     }
 
     private JsonNode sendConcurrently(String convention, ObjectNode request) {
-        return Reply.checked(
+        return RewardResponse.checked(
                 reward.toString(),
                 program.calls()
                         .callConcurrently(
@@ -135,7 +135,7 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
     }
 
     private ObjectNode request(Group group, Seed seed, Set<String> optionalColumns) {
-        ObjectNode text = Columns.of(group, optionalColumns);
+        ObjectNode text = RewardRequest.of(group, optionalColumns);
         if (group.problem().answer().isEmpty() && !optionalColumns.contains(ANSWER)) {
             text.remove(ANSWER);
         }
@@ -147,8 +147,8 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
                 .put("seed", seed.at(firstSample).bits())
                 // As text, so that decimals keep all their digits.
                 .put("row", group.problem().extra().getOrDefault(ReservedExtra.ROW, "{}"));
-        request.put("has_outputs", Columns.hasOutputs(group)).set("text", text);
-        request.set("typed", Columns.typed(group));
+        request.put("has_outputs", RewardRequest.hasOutputs(group)).set("text", text);
+        request.set("typed", RewardRequest.typed(group));
         request.set("state", Json.tree(state));
         return request;
     }

@@ -28,7 +28,7 @@ record ChatResponse(String body, JsonNode json) {
      *
      * @param maxTokens the request's token limit, for messages
      */
-    Reply reply(Service from, int maxTokens) {
+    GenerationResponse reply(Service from, int maxTokens) {
         JsonNode message = json.at("/choices/0/message");
         String finish = json.at("/choices/0/finish_reason").asText("");
         String reasoning = message.path("reasoning_content")
@@ -37,18 +37,20 @@ record ChatResponse(String body, JsonNode json) {
         String text = (reasoning.isBlank() ? "" : "<think>" + reasoning + "</think>\n") + Transcript.text(content);
         String refusal = message.path("refusal").asText("");
         if (!refusal.isBlank()) {
-            return new Reply(text, "Cannot read the judge's verdict: the model refused: " + from.excerpt(refusal));
+            return new GenerationResponse(
+                    text, "Cannot read the judge's verdict: the model refused: " + from.excerpt(refusal));
         }
         if (finish.equals("content_filter")) {
-            return new Reply(
+            return new GenerationResponse(
                     text, "Cannot read the judge's verdict: the server withheld it (finish_reason content_filter)");
         }
         boolean isCut = finish.equals("length");
         if (isCut || content.isTextual() || !text.isEmpty()) {
-            return Reply.of(text, isCut, json.at("/usage/completion_tokens").asInt(maxTokens));
+            return GenerationResponse.of(
+                    text, isCut, json.at("/usage/completion_tokens").asInt(maxTokens));
         }
         JsonNode detail = json.hasNonNull("error") ? json.get("error") : json.at("/choices/0");
-        return new Reply(
+        return new GenerationResponse(
                 "",
                 "%s returned: %s (must be a chat completion with choices[0].message.content)"
                         .formatted(from.name(), from.excerpt(detail.isMissingNode() ? body : detail.toString())));

@@ -120,7 +120,7 @@ public record ContrastiveRubrics(
                         pair.chosen(),
                         RowTask.REJECTED,
                         pair.rejected()));
-        Reply reply = generator.reply(request, seed.at("rubric"), writer.settings(attempts));
+        GenerationResponse reply = generator.reply(request, seed.at("rubric"), writer.settings(attempts));
         String rubric = reply.said();
         if (!reply.flaw().isEmpty() || rubric.isEmpty() || copies(rubric, problem, pair)) {
             return new Attempt(rubric, List.of(), reply.flaw());
@@ -133,7 +133,8 @@ public record ContrastiveRubrics(
         List<Critique> critiques =
                 new ArrayList<>(List.of(Critique.selected(writer.text().forCriteria(group.problem()), rubric)));
         for (LabelledQuestion question : LabelledQuestion.bothOrders(writer, group, rubric)) {
-            Reply reply = generator.reply(question.prompt(), seed.at(critiques.size()), writer.settings(1));
+            GenerationResponse reply =
+                    generator.reply(question.prompt(), seed.at(critiques.size()), writer.settings(1));
             Optional<Boolean> isCorrect = question.isAnsweredBy(reply);
             if (!isCorrect.orElse(false)) {
                 return new Attempt(

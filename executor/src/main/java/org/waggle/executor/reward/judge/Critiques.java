@@ -75,10 +75,11 @@ public record Critiques(
         TextGenerator generator = writer.generator();
         Seed seed = context.seed();
         List<LabelledQuestion> questions = questions(writer, group, seed);
-        List<Reply> replies = generator
+        List<GenerationResponse> replies = generator
                 .replies(
                         IntStream.range(0, samples)
-                                .mapToObj(i -> new Question(questions.get(i).prompt(), 1, seed.at(i)))
+                                .mapToObj(i ->
+                                        new GenerationRequest(questions.get(i).prompt(), 1, seed.at(i)))
                                 .toList(),
                         writer.settings(samples))
                 .stream()
@@ -117,14 +118,14 @@ public record Critiques(
     }
 
     /** Returns the readable replies. */
-    private List<Critique> graded(List<LabelledQuestion> questions, List<Reply> replies) {
+    private List<Critique> graded(List<LabelledQuestion> questions, List<GenerationResponse> replies) {
         boolean isSkipped = skipEasy
                 && IntStream.range(0, samples)
                         .allMatch(i ->
                                 questions.get(i).isAnsweredBy(replies.get(i)).orElse(false));
         List<Critique> critiques = new ArrayList<>();
         for (int i = 0; i < samples; i++) {
-            Reply reply = replies.get(i);
+            GenerationResponse reply = replies.get(i);
             String prompt = questions.get(i).prompt();
             questions
                     .get(i)
@@ -138,13 +139,14 @@ public record Critiques(
     private Optional<Critique> hinted(TextGenerator generator, LabelledQuestion question, Seed seed) {
         String prompt = "%s\n\nHint: the correct verdict is \"%s\". Justify it without mentioning this hint."
                 .formatted(question.prompt(), question.verdict());
-        Reply reply = generator.reply(prompt, seed, JudgeReward.of(judge).settings(samples));
+        GenerationResponse reply =
+                generator.reply(prompt, seed, JudgeReward.of(judge).settings(samples));
         return question.isAnsweredBy(reply)
                 .map(isCorrect -> new Critique(
                         question.prompt(), reply.text(), isCorrect, true, isCorrect && isWellFormed(reply)));
     }
 
-    private boolean isWellFormed(Reply reply) {
+    private boolean isWellFormed(GenerationResponse reply) {
         return JudgeReward.of(judge).reasoning().isFollowedBy(reply);
     }
 }

@@ -18,7 +18,7 @@ import org.waggle.executor.task.PromptTemplate;
  * @param reasoning style of the reasoning before the verdict
  */
 record JudgePrompt(
-        String question, String template, String criteriaTemplate, boolean showsAnswer, Reasoning reasoning) {
+        String question, String template, String criteriaTemplate, boolean showsAnswer, JudgeReasoning reasoning) {
     private static final String QUESTION = "question";
     private static final String COMPLETION = "completion";
     private static final String ANSWER = "answer";
@@ -46,7 +46,7 @@ record JudgePrompt(
                     template,
                     "must not contain {answer} when shows-answer is false");
             Check.that(
-                    reasoning == Reasoning.BRIEF || template.contains("{verdict}"),
+                    reasoning == JudgeReasoning.BRIEF || template.contains("{verdict}"),
                     PROMPT,
                     template,
                     "must contain {verdict}, which holds the instruction that reasoning sets");
@@ -72,7 +72,7 @@ record JudgePrompt(
      */
     String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
         // A custom template requests reasoning itself, unless the recipe sets a style.
-        boolean isBare = !template.isEmpty() && reasoning == Reasoning.BRIEF;
+        boolean isBare = !template.isEmpty() && reasoning == JudgeReasoning.BRIEF;
         return of(problem, completions, criteria, isBare ? line.wanted() : reasoning.instruction(line));
     }
 

@@ -124,7 +124,7 @@ public record JudgeReward(
         @Default("brief")
         @Doc("What the judge writes before its verdict: brief (a few sentences), principles (weighted principles, then"
                 + " a critique) or think (scores by dimension in <think> tags, with the verdict in <answer> tags).")
-        Reasoning reasoning,
+        JudgeReasoning reasoning,
 
         @Later
         @Default("auto")

@@ -18,7 +18,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.gradient.ReasoningSteps;
 import org.waggle.executor.task.DerivedTask;
 
 /**
@@ -103,7 +103,7 @@ public record Judgements(
         if (asked().separator().isEmpty() && seed.at("beginning").uniform() < beginnings) {
             return asked(problem, List.of(beginning(reply.text())), 0);
         }
-        List<String> steps = new Steps(asked().separator()).beginnings(reply.text());
+        List<String> steps = new ReasoningSteps(asked().separator()).beginnings(reply.text());
         if (steps.size() == reply.labels().length) {
             int step = (int) seed.at("step").below(steps.size());
             return asked(problem, List.of(steps.get(step)), reply.labels()[step]);

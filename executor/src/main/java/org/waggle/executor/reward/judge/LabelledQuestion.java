@@ -59,8 +59,8 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
     }
 
     /** Returns whether a response has the correct verdict; empty if it has none. */
-    Optional<Boolean> isAnsweredBy(Reply reply) {
-        double[] correct = line.scores(new Reply(verdict, "")).orElseThrow();
+    Optional<Boolean> isAnsweredBy(GenerationResponse reply) {
+        double[] correct = line.scores(new GenerationResponse(verdict, "")).orElseThrow();
         return line.scores(reply).map(scores -> VerdictReward.agree(correct, scores));
     }
 }

@@ -16,23 +16,24 @@ import org.waggle.executor.rollout.CollectedRollout;
 record LocalGenerator(JudgeModel model) implements TextGenerator {
 
     @Override
-    public List<List<Reply>> replies(List<Question> questions, SamplingSettings settings) {
+    public List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings) {
         return model.use(policy -> replies(policy, questions, settings));
     }
 
-    private static List<List<Reply>> replies(OpenPolicy policy, List<Question> questions, SamplingSettings settings) {
-        List<List<Reply>> replies = new ArrayList<>();
+    private static List<List<GenerationResponse>> replies(
+            OpenPolicy policy, List<GenerationRequest> questions, SamplingSettings settings) {
+        List<List<GenerationResponse>> replies = new ArrayList<>();
         List<Sampler.Request> requests = new ArrayList<>();
         List<Integer> places = new ArrayList<>();
         int positions = policy.spec().shape().maxPositions();
-        for (Question question : questions) {
+        for (GenerationRequest question : questions) {
             Problem problem = new Problem("question", question.text(), "", Map.of());
             int[] tokens = policy.prompts().tokens(problem);
             if (tokens.length + settings.maxTokens() > positions) {
                 String flaw = ("Cannot run the LLM judge: the prompt (%d tokens) plus sampling.max-tokens (%d)"
                                 + " exceeds its context length (%d); lower sampling.max-tokens")
                         .formatted(tokens.length, settings.maxTokens(), positions);
-                replies.add(Collections.nCopies(question.replies(), new Reply("", flaw)));
+                replies.add(Collections.nCopies(question.replies(), new GenerationResponse("", flaw)));
                 continue;
             }
             places.add(replies.size());
@@ -45,7 +46,7 @@ record LocalGenerator(JudgeModel model) implements TextGenerator {
             replies.set(
                     places.get(i),
                     completions.get(i).stream()
-                            .map(completion -> Reply.of(
+                            .map(completion -> GenerationResponse.of(
                                     completion.text(), completion.stop() == StopReason.LENGTH, settings.maxTokens()))
                             .toList());
         }

@@ -48,7 +48,7 @@ public record ProcessJudge(
         Check.that(verifier.verdict() instanceof VerdictForm.YesNo, "judge.verdict", "grade", "must be yes-no");
         Check.that(!verifier.criteria(), "judge.criteria", true, "must be false");
         Check.that(
-                verifier.reasoning() == Reasoning.BRIEF,
+                verifier.reasoning() == JudgeReasoning.BRIEF,
                 "judge.reasoning",
                 verifier.reasoning().name().toLowerCase(Locale.ROOT),
                 "must not be set: this judge reasons step by step");
@@ -62,13 +62,13 @@ public record ProcessJudge(
         List<List<String>> steps = group.completions().stream()
                 .map(completion -> steps(completion.text()))
                 .toList();
-        List<Question> questions = IntStream.range(0, group.size())
-                .mapToObj(i -> new Question(
+        List<GenerationRequest> questions = IntStream.range(0, group.size())
+                .mapToObj(i -> new GenerationRequest(
                         prompt(group.problem(), steps.get(i)),
                         verifier.votes(),
                         context.seed().at(group.completions().get(i).sample())))
                 .toList();
-        List<List<Reply>> replies = generator.replies(questions, verifier.settings(verifier.votes()));
+        List<List<GenerationResponse>> replies = generator.replies(questions, verifier.settings(verifier.votes()));
         return IntStream.range(0, group.size())
                 .mapToObj(i -> counted(
                         generator,
@@ -95,12 +95,13 @@ public record ProcessJudge(
     }
 
     /** Returns the scores of one completion. */
-    private Scores counted(TextGenerator generator, Question question, List<Reply> replies, int steps) {
+    private Scores counted(
+            TextGenerator generator, GenerationRequest question, List<GenerationResponse> replies, int steps) {
         List<Verification> votes = replies.stream()
                 .flatMap(reply -> Verification.of(reply, steps).stream())
                 .toList();
         if (votes.isEmpty()) {
-            Reply first = replies.get(0);
+            GenerationResponse first = replies.get(0);
             Remark why = new Remark(
                     generator.redacted(first.text()), generator.redacted(Verification.objection(first, steps)));
             return new Scores(new double[] {Double.NaN}, new double[1][0], List.of(why));

@@ -11,9 +11,9 @@ import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.ClassifierConfig;
-import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.CompletionEncoder;
+import org.waggle.executor.gradient.ReasoningSteps;
 import org.waggle.executor.gradient.SequenceValues;
-import org.waggle.executor.gradient.Steps;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.Pooling;
@@ -85,7 +85,7 @@ final class RewardScorer {
     }
 
     private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
-        Replies replies = new Replies(prompts);
+        CompletionEncoder replies = new CompletionEncoder(prompts);
         List<TrainingSequence> sequences =
                 completions.stream().map(text -> replies.reply(problem, text)).toList();
         JudgeModel.requireFits(
@@ -97,7 +97,7 @@ final class RewardScorer {
     private int[] ends(int[] tokens, String text) {
         int end = pooling.length(tokens);
         return hasSteps()
-                ? new Steps(reward.separator()).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
+                ? new ReasoningSteps(reward.separator()).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
                 : new int[] {end};
     }
 

@@ -38,10 +38,10 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
     private record Limit(String url, int concurrency) {}
 
     @Override
-    public List<List<Reply>> replies(List<Question> questions, SamplingSettings settings) {
+    public List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings) {
         ExecutorService pool = POOLS.computeIfAbsent(
                 new Limit(service.url(), concurrency), any -> Background.pool("waggle-judge", concurrency));
-        List<List<Future<Reply>>> pending = questions.stream()
+        List<List<Future<GenerationResponse>>> pending = questions.stream()
                 .map(question -> IntStream.range(0, question.replies())
                         .mapToObj(vote ->
                                 requests.body(question.text(), question.seed().at(vote), settings))
@@ -62,7 +62,7 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
         return Secrets.mask(service.redact(text), requests.secrets());
     }
 
-    private Reply reply(ObjectNode body, int maxTokens) {
+    private GenerationResponse reply(ObjectNode body, int maxTokens) {
         try {
             ChatResponse response = ChatResponse.parse(post(body));
             LOG.debug(
@@ -75,7 +75,7 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
             if (e.kind() != FailureKind.INPUT) {
                 throw e;
             }
-            return new Reply("", String.valueOf(e.getMessage()));
+            return new GenerationResponse("", String.valueOf(e.getMessage()));
         }
     }
 

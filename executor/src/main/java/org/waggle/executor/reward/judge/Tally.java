@@ -38,7 +38,7 @@ final class Tally {
     }
 
     /** Records one response's verdicts, mapping them from display order back to the original order. */
-    void add(Ballot ballot, Reply reply, VerdictLine line) {
+    void add(Ballot ballot, GenerationResponse reply, VerdictLine line) {
         Optional<double[]> scores = line.scores(reply);
         for (int shown = 0; shown < ballot.places().size(); shown++) {
             int place = ballot.places().get(shown);

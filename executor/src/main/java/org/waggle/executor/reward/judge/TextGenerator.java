@@ -7,11 +7,13 @@ import org.waggle.common.data.Seed;
 /** Generates text with a local or served language model. */
 interface TextGenerator {
     /** Returns the responses in order, [questions][responses]. Deterministic for a local model. */
-    List<List<Reply>> replies(List<Question> questions, SamplingSettings settings);
+    List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings);
 
     /** Generates a single response. */
-    default Reply reply(String prompt, Seed seed, SamplingSettings settings) {
-        return replies(List.of(new Question(prompt, 1, seed)), settings).get(0).get(0);
+    default GenerationResponse reply(String prompt, Seed seed, SamplingSettings settings) {
+        return replies(List.of(new GenerationRequest(prompt, 1, seed)), settings)
+                .get(0)
+                .get(0);
     }
 
     /** Masks secrets in a text that is about to be stored. Parse it first, as masking could change a verdict. */

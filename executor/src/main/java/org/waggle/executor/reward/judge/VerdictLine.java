@@ -37,7 +37,7 @@ record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns the scores in a response, [completions]; empty if a verdict is missing, invalid or contradicted. */
-    Optional<double[]> scores(Reply reply) {
+    Optional<double[]> scores(GenerationResponse reply) {
         if (!reply.flaw().isEmpty()) {
             return Optional.empty();
         }
@@ -67,7 +67,7 @@ record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns a message that explains why a response has no scores. */
-    String objection(Reply reply) {
+    String objection(GenerationResponse reply) {
         String last = last(reply);
         String shown = last.length() <= SHOWN ? last : "…" + last.substring(last.length() - SHOWN);
         return reply.flaw().isEmpty()
@@ -79,7 +79,7 @@ record VerdictLine(VerdictForm form, int completions) {
                 : reply.flaw();
     }
 
-    private static String last(Reply reply) {
+    private static String last(GenerationResponse reply) {
         String said = reply.said();
         return said.substring(said.lastIndexOf('\n') + 1).strip();
     }

@@ -35,11 +35,11 @@ public record VerdictReward(
     public double score(Problem problem, Completion completion) {
         String answer = problem.answerFor("verdict");
         VerdictLine line = new VerdictLine(form, answer.split(",", -1).length);
-        double[] right = line.scores(new Reply(answer, ""))
+        double[] right = line.scores(new GenerationResponse(answer, ""))
                 .orElseThrow(() -> RunException.input(
                         "Invalid answer: %s of problem %s (must be a verdict: %s)",
                         answer, problem.id(), form.wanted()));
-        Optional<double[]> said = line.scores(new Reply(completion.text(), ""));
+        Optional<double[]> said = line.scores(new GenerationResponse(completion.text(), ""));
         return said.isPresent() && agree(right, said.get()) ? 1 : 0;
     }
 

@@ -28,7 +28,7 @@ record Verification(String text, List<Boolean> labels) {
     /**
      * Parses a reply; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and in order.
      */
-    static Optional<Verification> of(Reply reply, int steps) {
+    static Optional<Verification> of(GenerationResponse reply, int steps) {
         List<Boolean> labels = new ArrayList<>();
         for (MatchResult label : LABEL.matcher(reply.said()).results().toList()) {
             if (Integer.parseInt(label.group(1)) != labels.size() + 1) {
@@ -46,7 +46,7 @@ record Verification(String text, List<Boolean> labels) {
     }
 
     /** Returns why a reply cannot be parsed. */
-    static String objection(Reply reply, int steps) {
+    static String objection(GenerationResponse reply, int steps) {
         return LAST_LINE.scores(reply).isEmpty()
                 ? LAST_LINE.objection(reply)
                 : ("Cannot read the judge's step labels (must be one line 'Step N: correct' or 'Step N: incorrect' for"

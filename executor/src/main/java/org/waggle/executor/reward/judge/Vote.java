@@ -8,7 +8,7 @@ package org.waggle.executor.reward.judge;
  * @param reply the response
  * @param line the format of its verdict
  */
-record Vote(Ballot ballot, String prompt, Reply reply, VerdictLine line) {
+record Vote(Ballot ballot, String prompt, GenerationResponse reply, VerdictLine line) {
     boolean isReadable() {
         return line.scores(reply).isPresent();
     }

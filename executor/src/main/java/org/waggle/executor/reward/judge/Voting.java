@@ -9,7 +9,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.gradient.Steps;
+import org.waggle.executor.gradient.ReasoningSteps;
 
 /**
  * Collects an LLM judge's votes on a group, and averages them.
@@ -27,11 +27,11 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         if (group.size() == 0) {
             return Scores.of();
         }
-        Reply rubric = rubric(group.problem(), seed);
+        GenerationResponse rubric = rubric(group.problem(), seed);
         if (rubric.said().isEmpty() && !rubric.flaw().isEmpty()) {
             return redacted(Tally.failed(group.size(), rubric.flaw()));
         }
-        Beginnings shown = Beginnings.of(group, new Steps(judge.separator()));
+        StepPrefixes shown = StepPrefixes.of(group, new ReasoningSteps(judge.separator()));
         Tally tally = new Tally(shown.texts().size(), judge.votes());
         for (List<Vote> votes : votes(shown, rubric.said(), seed)) {
             filter.apply(votes).forEach(vote -> tally.add(vote.ballot(), vote.reply(), vote.line()));
@@ -40,26 +40,26 @@ record Voting(JudgeReward judge, TextGenerator generator) {
     }
 
     /** Sampled with the problem's seed alone, so that it is the same whichever of its completions are judged. */
-    private Reply rubric(Problem problem, Seed seed) {
+    private GenerationResponse rubric(Problem problem, Seed seed) {
         return judge.criteria()
                 ? generator.reply(judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
-                : new Reply("", "");
+                : new GenerationResponse("", "");
     }
 
     /** Returns [texts][votes], or [1][votes] if the judge compares. */
-    private List<List<Vote>> votes(Beginnings shown, String rubric, Seed seed) {
+    private List<List<Vote>> votes(StepPrefixes shown, String rubric, Seed seed) {
         Group group = shown.group();
         VerdictLine line = new VerdictLine(judge.verdict(), judge.compares() ? group.size() : 1);
         List<Ballot> ballots =
                 judge.compares() ? Ballot.together(group, judge.votes(), seed) : shown.ballots(judge.votes(), seed);
-        List<Question> questions = new ArrayList<>();
+        List<GenerationRequest> questions = new ArrayList<>();
         for (Ballot ballot : ballots) {
             List<String> texts =
                     ballot.places().stream().map(shown.texts()::get).toList();
             String prompt = judge.text().of(group.problem(), texts, rubric, line);
-            questions.add(new Question(prompt, ballot.votes(), ballot.seed()));
+            questions.add(new GenerationRequest(prompt, ballot.votes(), ballot.seed()));
         }
-        List<List<Reply>> replies = generator.replies(questions, judge.settings(judge.votes()));
+        List<List<GenerationResponse>> replies = generator.replies(questions, judge.settings(judge.votes()));
         List<List<Vote>> votes = IntStream.range(0, ballots.size())
                 .mapToObj(i -> replies.get(i).stream()
                         .map(reply -> new Vote(ballots.get(i), questions.get(i).text(), reply, line))

@@ -29,7 +29,7 @@ public record MathAnswer() implements CompletionReward {
         String answer = AnswerFinder.answering(completion.text());
         boolean isRight = isVerbatim(reference, answer)
                 || (!areTurned(reference, answer)
-                        && Comparison.agree(AnswerFinder.find(reference), AnswerFinder.find(answer)));
+                        && Equivalence.agree(AnswerFinder.find(reference), AnswerFinder.find(answer)));
         return isRight ? 1 : 0;
     }
 

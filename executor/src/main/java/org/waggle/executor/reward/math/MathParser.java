@@ -44,10 +44,10 @@ final class MathParser {
     private static final Set<String> SEPARATORS =
             Set.of(",", ";", "\\text{and}", "\\text{or}", "\\text{,and}", "\\text{,or}");
 
-    private final TokenStream tokens;
+    private final MathTokenStream tokens;
     private final ValueParser values;
 
-    private MathParser(TokenStream tokens) {
+    private MathParser(MathTokenStream tokens) {
         this.tokens = tokens;
         this.values = new ValueParser(tokens, this);
     }
@@ -58,11 +58,11 @@ final class MathParser {
             return Optional.empty();
         }
         try {
-            TokenStream tokens = new TokenStream(MathLexer.tokens(text));
+            MathTokenStream tokens = new MathTokenStream(MathLexer.tokens(text));
             MathExpression all = new MathParser(tokens).list(Items.LIST);
             tokens.requireEnd();
             return Optional.of(all);
-        } catch (TokenStream.UnreadableException | NumberFormatException e) {
+        } catch (MathTokenStream.UnreadableException | NumberFormatException e) {
             return Optional.empty();
         }
     }
@@ -173,7 +173,7 @@ final class MathParser {
     /** Parses the rest of the fraction in a mixed number such as {@code 3 1/2}, given its numerator. */
     private MathExpression plainFraction(MathExpression above) {
         if (!tokens.skip("/")) {
-            throw TokenStream.unreadable();
+            throw MathTokenStream.unreadable();
         }
         return Call.of("/", above, power());
     }

@@ -25,14 +25,14 @@ final class Notations {
         if (isClock(wanted) && isClock(given)) {
             return wanted.equals(given);
         }
-        if (Values.equal(wanted, given) || isWithoutBase(wanted, given)) {
+        if (NumericComparison.equal(wanted, given) || isWithoutBase(wanted, given)) {
             return true;
         }
         boolean isOnePercentage = isPercentage(wanted) != isPercentage(given);
         return isOnePercentage
                 && !isShare(wanted)
                 && !isShare(given)
-                && Values.equal(withoutPercent(wanted), withoutPercent(given));
+                && NumericComparison.equal(withoutPercent(wanted), withoutPercent(given));
     }
 
     private static boolean isClock(MathExpression expression) {
@@ -59,7 +59,7 @@ final class Notations {
 
     /** Detects values such as 0.5 and 0.5 %, whose percent sign is not optional because 0.5 could also mean 50 %. */
     private static boolean isShare(MathExpression expression) {
-        return Values.isBelowOne(withoutPercent(expression));
+        return NumericComparison.isBelowOne(withoutPercent(expression));
     }
 
     /** True if the answer has the reference's digits without its base. */

@@ -81,7 +81,7 @@ final class Parts {
         }
         // Repeating the same answer is not hedging.
         boolean isRepeated =
-                !isListed && values.stream().skip(1).allMatch(value -> Comparison.agree(values.get(0), value));
+                !isListed && values.stream().skip(1).allMatch(value -> Equivalence.agree(values.get(0), value));
         if (values.size() <= 1 || isRepeated) {
             return values.stream().findFirst();
         }

@@ -6,7 +6,7 @@ import org.waggle.executor.reward.math.MathExpression.Call;
 import org.waggle.executor.reward.math.MathExpression.Items;
 import org.waggle.executor.reward.math.MathExpression.Relation;
 import org.waggle.executor.reward.math.MathExpression.Symbol;
-import org.waggle.executor.reward.math.Values.Factor;
+import org.waggle.executor.reward.math.NumericComparison.Factor;
 
 /** Compares equations and inequalities. */
 final class Relations {
@@ -36,7 +36,7 @@ final class Relations {
         MathExpression first = difference(wanted, link);
         MathExpression second = difference(given, link);
         boolean isUndirected = "=≠".contains(wanted.signs().get(link));
-        return Values.proportional(first, second, isUndirected ? Factor.ANY : Factor.POSITIVE);
+        return NumericComparison.proportional(first, second, isUndirected ? Factor.ANY : Factor.POSITIVE);
     }
 
     private static MathExpression difference(Relation relation, int link) {

@@ -60,7 +60,7 @@ final class Remarks {
         String result = checked.group(1);
         boolean isSame = MathParser.parse(result)
                 .flatMap(value ->
-                        MathParser.parse(checked.group(2)).filter(calculated -> Comparison.agree(value, calculated)))
+                        MathParser.parse(checked.group(2)).filter(calculated -> Equivalence.agree(value, calculated)))
                 .isPresent();
         return isSame ? result : expression;
     }

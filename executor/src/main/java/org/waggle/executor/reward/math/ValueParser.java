@@ -45,12 +45,12 @@ final class ValueParser {
 
     private static final Pattern DIGITS = Pattern.compile("-?[0-9][0-9.,]*\\s*%?");
 
-    private final TokenStream tokens;
+    private final MathTokenStream tokens;
     private final MathParser outer;
     private boolean isInBars;
 
     /** Creates a parser that delegates nested expressions to {@code outer}. */
-    ValueParser(TokenStream tokens, MathParser outer) {
+    ValueParser(MathTokenStream tokens, MathParser outer) {
         this.tokens = tokens;
         this.outer = outer;
     }
@@ -77,7 +77,7 @@ final class ValueParser {
         } else if (Character.isLetter(token.charAt(0))) {
             value = symbol(token);
         } else {
-            throw TokenStream.unreadable();
+            throw MathTokenStream.unreadable();
         }
         tokens.higher();
         return value;
@@ -108,7 +108,7 @@ final class ValueParser {
         MathExpression inside = outer.list("?");
         String close = tokens.take();
         if (!close.equals(")") && !close.equals("]")) {
-            throw TokenStream.unreadable();
+            throw MathTokenStream.unreadable();
         }
         return inside instanceof Items items ? new Items(open + close, items.items()) : inside;
     }
@@ -149,14 +149,14 @@ final class ValueParser {
     /** Parses any other command, such as a Greek letter, as a symbol. */
     private MathExpression named(String token) {
         if (token.length() < 3) {
-            throw TokenStream.unreadable();
+            throw MathTokenStream.unreadable();
         }
         return symbol(token);
     }
 
     private static MathExpression words(String text) {
         if (DIGITS.matches(text) || Latex.isWithUnit(text)) {
-            return PlainNumbers.first(text).orElseThrow(TokenStream::unreadable);
+            return PlainNumbers.first(text).orElseThrow(MathTokenStream::unreadable);
         }
         String choice = text.replaceFirst("^\\(([A-Za-z])\\)$", "$1");
         return choice.length() == 1 && !UNITS.contains(choice) ? new Symbol(choice) : new Words(choice);
@@ -243,7 +243,7 @@ final class ValueParser {
 
     private MathExpression matrix(String environment) {
         if (!environment.matches("\\{[a-zA-Z]?(matrix|array)\\*?}")) {
-            throw TokenStream.unreadable();
+            throw MathTokenStream.unreadable();
         }
         List<List<MathExpression>> rows = new ArrayList<>();
         rows.add(new ArrayList<>());
@@ -261,7 +261,7 @@ final class ValueParser {
                 rows.removeIf(List::isEmpty);
                 return new Matrix(rows);
             } else if (!token.equals("&")) {
-                throw TokenStream.unreadable();
+                throw MathTokenStream.unreadable();
             }
         }
     }

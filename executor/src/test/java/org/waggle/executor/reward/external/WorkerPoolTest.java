@@ -291,7 +291,8 @@ class WorkerPoolTest {
 
         assertThat(processes).doesNotHaveDuplicates();
         assertThat(extras)
-                .map(extra -> Reply.json("test", extra.values().iterator().next())
+                .map(extra -> RewardResponse.json(
+                                "test", extra.values().iterator().next())
                         .path("score")
                         .asInt())
                 .containsExactly(102, 104, 106);

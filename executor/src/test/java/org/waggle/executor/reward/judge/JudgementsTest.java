@@ -52,7 +52,7 @@ class JudgementsTest {
                 Map.of(),
                 Precision.FLOAT32,
                 1,
-                Reasoning.BRIEF,
+                JudgeReasoning.BRIEF,
                 Quantization.AUTO);
     }
 

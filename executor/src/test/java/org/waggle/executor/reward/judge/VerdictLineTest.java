@@ -17,8 +17,8 @@ class VerdictLineTest {
     private static final VerdictLine YES_NO = new VerdictLine(new VerdictForm.YesNo(), 1);
     private static final VerdictLine GRADE = new VerdictLine(new VerdictForm.Grade(1, 10), 1);
 
-    private static Reply reply(String text) {
-        return Reply.of(text, false, 9);
+    private static GenerationResponse reply(String text) {
+        return GenerationResponse.of(text, false, 9);
     }
 
     @Test
@@ -119,8 +119,8 @@ class VerdictLineTest {
 
     @Test
     void aReplyThatWasCutOffDoesNotCountWhateverItEndsWith() {
-        Reply cut = Reply.of("It says: yes", true, 9);
-        assertThat(YES_NO.scores(new Reply("yes", cut.flaw()))).isEmpty();
+        GenerationResponse cut = GenerationResponse.of("It says: yes", true, 9);
+        assertThat(YES_NO.scores(new GenerationResponse("yes", cut.flaw()))).isEmpty();
         assertThat(YES_NO.objection(cut))
                 .isEqualTo("Cannot read the judge's verdict: its response was truncated after 9 tokens (raise"
                         + " sampling.max-tokens)");

@@ -7,7 +7,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 
 /** Problems for the {@link Maze} environment. Held-out layouts never occur in training. */
 @Doc("Layouts for the maze environment: a grid with a start, a key and an exit.")
@@ -24,11 +24,11 @@ public record Mazes(
 
         @Default("0.2") @Doc("Share of all layouts that is never trained on, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     /** Validates the keys. */
     public Mazes {
         Check.that(side >= 3 && side <= 9, "side", side, "must be from 3 to 9");
-        DrawnTask.check(heldOut, heldOutShare, 0);
+        SampledTask.check(heldOut, heldOutShare, 0);
         Check.that(
                 goals.matches("|([0-%1$d]{2}),(?!\\1)[0-%1$d]{2}".formatted(side - 1)),
                 "goals",

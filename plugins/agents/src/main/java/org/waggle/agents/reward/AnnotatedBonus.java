@@ -32,7 +32,7 @@ import org.waggle.common.spi.StepContext;
  *
  * Unlabelled observations queue up, newest first. One that is seen in step t is labelled in step t + 1 at the earliest
  * and rewarded from step t + 2. This fixed delay and a budget per step replace the paper's asynchronous server, so that
- * runs are reproducible. The classifier is a {@link Network} instead of a character CNN. The paper's ranking variant is
+ * runs are reproducible. The classifier is a {@link TextMlp} instead of a character CNN. The paper's ranking variant is
  * not implemented.
  */
 @Doc("An intrinsic reward for observations that an annotator labels as helpful during training (ONI).")
@@ -134,7 +134,7 @@ public record AnnotatedBonus(
         if (state.classifier().length == 0) {
             return text -> state.labels().getOrDefault(text, false);
         }
-        Network classifier = Network.read(state.classifier());
+        TextMlp classifier = TextMlp.read(state.classifier());
         return text -> classifier.apply(TextFeatures.of(text))[0] > 0;
     }
 
@@ -185,9 +185,9 @@ public record AnnotatedBonus(
     }
 
     private byte[] trained(byte[] before, SortedMap<String, Boolean> labels, Seed seed) {
-        Network classifier = before.length == 0 ? Network.blank(1, seed.at("classifier")) : Network.read(before);
+        TextMlp classifier = before.length == 0 ? TextMlp.blank(1, seed.at("classifier")) : TextMlp.read(before);
         List<Map.Entry<String, Boolean>> examples = List.copyOf(labels.entrySet());
-        Map<Integer, Network.Term> terms = new HashMap<>();
+        Map<Integer, TextMlp.Term> terms = new HashMap<>();
         for (int update = 0; update < updates; update++) {
             Seed batch = seed.at(update);
             classifier.update(
@@ -201,9 +201,9 @@ public record AnnotatedBonus(
         return classifier.bytes();
     }
 
-    private static Network.Term crossEntropy(Map.Entry<String, Boolean> example) {
+    private static TextMlp.Term crossEntropy(Map.Entry<String, Boolean> example) {
         double label = example.getValue() ? 1 : 0;
-        return new Network.Term(TextFeatures.of(example.getKey()), logit ->
+        return new TextMlp.Term(TextFeatures.of(example.getKey()), logit ->
                 new double[] {(1 / (1 + Math.exp(-logit[0])) - label) / BATCH});
     }
 

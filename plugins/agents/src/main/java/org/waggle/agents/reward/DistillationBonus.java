@@ -73,13 +73,13 @@ public record DistillationBonus(
     }
 
     private static Function<String, Double> normalized(State state) {
-        Network target = Network.read(state.target());
-        Network predictor = Network.read(state.predictor());
+        TextMlp target = TextMlp.read(state.target());
+        TextMlp predictor = TextMlp.read(state.predictor());
         double deviation = state.bonuses().deviation();
         return text -> deviation > 0 ? bonus(target, predictor, TextFeatures.of(text)) / deviation : 0;
     }
 
-    private static double bonus(Network target, Network predictor, TextFeatures input) {
+    private static double bonus(TextMlp target, TextMlp predictor, TextFeatures input) {
         double[] mean = target.apply(input);
         double[] predicted = predictor.apply(input);
         return IntStream.range(0, mean.length)
@@ -102,11 +102,11 @@ public record DistillationBonus(
             return state;
         }
         State before = state.length == 0 ? initial(context.seed()) : Bytes.read(state, State.class);
-        Network target = Network.read(before.target());
-        Network predictor = Network.read(before.predictor());
+        TextMlp target = TextMlp.read(before.target());
+        TextMlp predictor = TextMlp.read(before.predictor());
         Moments bonuses = before.bonuses();
         int total = visits.values().stream().mapToInt(Integer::intValue).sum();
-        List<Network.Term> loss = new ArrayList<>();
+        List<TextMlp.Term> loss = new ArrayList<>();
         for (Map.Entry<String, Integer> visit : visits.entrySet()) {
             TextFeatures input = TextFeatures.of(visit.getKey());
             int count = visit.getValue();
@@ -123,8 +123,8 @@ public record DistillationBonus(
 
     private State initial(Seed seed) {
         return new State(
-                Network.random(dimensions, seed.at("target")).bytes(),
-                Network.random(dimensions, seed.at("predictor")).bytes(),
+                TextMlp.random(dimensions, seed.at("target")).bytes(),
+                TextMlp.random(dimensions, seed.at("predictor")).bytes(),
                 Moments.NONE);
     }
 
@@ -138,8 +138,8 @@ public record DistillationBonus(
         return sampled;
     }
 
-    private static Network.Term squaredError(TextFeatures input, double[] goal, double weight) {
-        return new Network.Term(
+    private static TextMlp.Term squaredError(TextFeatures input, double[] goal, double weight) {
+        return new TextMlp.Term(
                 input,
                 output -> IntStream.range(0, goal.length)
                         .mapToDouble(i -> 2 * weight * (output[i] - goal[i]) / goal.length)

@@ -11,7 +11,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Job;
 import org.waggle.explore.environment.Simulator;
 import org.waggle.explore.environment.Simulator.Spaces;
-import org.waggle.explore.network.Batches;
+import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
 /** A running {@link Barfi}. A step samples episodes, updates the reward once, and then the policy. */
@@ -73,7 +73,7 @@ final class Bilevel implements Job.Session {
         AlignedReward aligned = new AlignedReward(reward.values());
         Trainable policy = state.policy();
         for (int update = 0; update < settings.innerUpdates(); update++) {
-            List<List<Visit>> batch = Batches.sample(
+            List<List<Visit>> batch = MiniBatches.sample(
                     buffer, settings.episodes(), seed.at("replay").at(step).at(update));
             double[] gradient = new InnerObjective(batch, aligned, settings.entropy()).gradient(policy.values());
             policy = policy.ascend(gradient, settings.learningRate());
@@ -99,7 +99,7 @@ final class Bilevel implements Job.Session {
         double[] theta = state.policy().values();
         AlignedReward aligned = new AlignedReward(state.reward().values());
         InnerObjective inner = new InnerObjective(
-                Batches.sample(state.buffer(), HESSIAN_BATCHES * settings.episodes(), own),
+                MiniBatches.sample(state.buffer(), HESSIAN_BATCHES * settings.episodes(), own),
                 aligned,
                 settings.entropy());
         double[] direction = new ImplicitGradient(inner::gradient, theta)

@@ -8,18 +8,18 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.TensorRows;
 import org.waggle.executor.engine.TorchModule;
-import org.waggle.explore.network.Batches;
-import org.waggle.explore.network.Network;
-import org.waggle.explore.network.Network.Layer;
+import org.waggle.explore.network.LinearLayers;
+import org.waggle.explore.network.LinearLayers.Layer;
+import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
 /** A behavior space whose descriptor is the code of an episode's final image. Immutable. */
-record Autoencoder(AutoencoderSettings settings, Network network, Trainable parameters) implements BehaviorSpace {
+record Autoencoder(AutoencoderSettings settings, LinearLayers network, Trainable parameters) implements BehaviorSpace {
     private static final int VALIDATION_FRACTION = 5;
     private static final int PATIENCE = 4;
 
-    static Network network(AutoencoderSettings settings, int pixels) {
-        return Network.of(
+    static LinearLayers network(AutoencoderSettings settings, int pixels) {
+        return LinearLayers.of(
                 "autoencoder.py",
                 List.of(
                         new Layer("encoder.0", pixels, settings.hidden()),
@@ -53,14 +53,14 @@ record Autoencoder(AutoencoderSettings settings, Network network, Trainable para
 
     /** Trains on four fifths of the images, until the error on the rest has exceeded its minimum four times. */
     Autoencoder trained(List<Individual> individuals, Seed seed) {
-        List<Individual> shuffled = Batches.shuffled(individuals, seed.at("split"));
+        List<Individual> shuffled = MiniBatches.shuffled(individuals, seed.at("split"));
         int heldOut = Math.max(1, shuffled.size() / VALIDATION_FRACTION);
         Autoencoder current = this;
         double best = Double.POSITIVE_INFINITY;
         int worse = 0;
         for (int epoch = 0; epoch < settings.epochs() && worse < PATIENCE; epoch++) {
-            List<Individual> order = Batches.shuffled(shuffled.subList(heldOut, shuffled.size()), seed.at(epoch));
-            for (List<Individual> batch : Batches.of(order, settings.batchSize())) {
+            List<Individual> order = MiniBatches.shuffled(shuffled.subList(heldOut, shuffled.size()), seed.at(epoch));
+            for (List<Individual> batch : MiniBatches.of(order, settings.batchSize())) {
                 current = current.updated(batch);
             }
             double error = current.error(shuffled.subList(0, heldOut));

@@ -24,10 +24,10 @@ public record NoveltySearch(
 
     @Override
     public Session open(Start start) {
-        return new Search(
+        return new DiversitySearch(
                 environment,
                 evolution,
-                new Search.Variant(Survival.NOVELTY, Optional.empty(), Optional.empty()),
+                new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.empty()),
                 start);
     }
 }

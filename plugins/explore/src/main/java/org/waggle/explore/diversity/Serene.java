@@ -26,10 +26,10 @@ public record Serene(
 
     @Override
     public Session open(Start start) {
-        return new Search(
+        return new DiversitySearch(
                 environment,
                 evolution,
-                new Search.Variant(Survival.NOVELTY, Optional.empty(), Optional.of(emitters)),
+                new DiversitySearch.Variant(Survival.NOVELTY, Optional.empty(), Optional.of(emitters)),
                 start);
     }
 }

@@ -27,10 +27,10 @@ public record Stax(
 
     @Override
     public Session open(Start start) {
-        return new Search(
+        return new DiversitySearch(
                 environment,
                 evolution,
-                new Search.Variant(Survival.PARETO, Optional.of(autoencoder), Optional.of(emitters)),
+                new DiversitySearch.Variant(Survival.PARETO, Optional.of(autoencoder), Optional.of(emitters)),
                 start);
     }
 }

@@ -25,10 +25,10 @@ public record Taxons(
 
     @Override
     public Session open(Start start) {
-        return new Search(
+        return new DiversitySearch(
                 environment,
                 evolution,
-                new Search.Variant(Survival.NOVELTY_OR_SURPRISE, Optional.of(autoencoder), Optional.empty()),
+                new DiversitySearch.Variant(Survival.NOVELTY_OR_SURPRISE, Optional.of(autoencoder), Optional.empty()),
                 start);
     }
 }

@@ -17,7 +17,7 @@ import org.waggle.executor.reward.external.PythonAdapter;
 import org.waggle.executor.reward.external.PythonProgram;
 import org.waggle.explore.environment.Simulator.Actor;
 import org.waggle.explore.environment.Simulator.Spaces;
-import org.waggle.explore.network.Batches;
+import org.waggle.explore.network.MiniBatches;
 
 /** A Gymnasium environment. A task steps several instances in lockstep, with one request to Python per time step. */
 @Doc("A Gymnasium-style Python environment with numeric observations. The run stores the code.")
@@ -88,7 +88,7 @@ public record PythonSimulator(
             List<Playout> playouts = new ArrayList<>();
             try (PythonAdapter python = new PythonAdapter(ADAPTER, spec, program)) {
                 Spaces spaces = spaces(python);
-                Batches.of(actors, INSTANCES).forEach(batch -> playouts.addAll(run(python, spaces, batch)));
+                MiniBatches.of(actors, INSTANCES).forEach(batch -> playouts.addAll(run(python, spaces, batch)));
             }
             return playouts;
         }

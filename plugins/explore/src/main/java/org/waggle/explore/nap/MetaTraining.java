@@ -11,12 +11,12 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Job;
 import org.waggle.executor.engine.TensorRows;
-import org.waggle.explore.nap.Candidates.Evaluation;
+import org.waggle.explore.nap.CandidatePoints.Evaluation;
 import org.waggle.explore.nap.Loss.Example;
 import org.waggle.explore.nap.Optimizer.Decision;
 import org.waggle.explore.nap.Optimizer.Mode;
 import org.waggle.explore.nap.Optimizer.Problem;
-import org.waggle.explore.network.Batches;
+import org.waggle.explore.network.MiniBatches;
 import org.waggle.explore.network.Trainable;
 
 /** A running {@link Nap}. Episodes are Spark tasks, and updates run on the driver. */
@@ -36,15 +36,16 @@ final class MetaTraining implements Job.Session {
 
     private final Nap settings;
     private final Seed seed;
-    private final Candidates candidates;
+    private final CandidatePoints candidates;
     private final NeuralProcess process;
     private State state;
 
     MetaTraining(Nap settings, Job.Start start) {
         this.settings = settings;
         this.seed = start.seed();
-        double[][] points = Candidates.hypercube(settings.candidates(), settings.dimensions(), seed.at("candidates"));
-        this.candidates = new Candidates(settings.function(), points);
+        double[][] points =
+                CandidatePoints.hypercube(settings.candidates(), settings.dimensions(), seed.at("candidates"));
+        this.candidates = new CandidatePoints(settings.function(), points);
         this.process = NeuralProcess.of(settings.model(), points, settings.budget());
         this.state = start.state(State.class)
                 .orElseGet(() -> new State(process.network().initial(seed.at("network")), new double[0][]));
@@ -68,7 +69,7 @@ final class MetaTraining implements Job.Session {
         if (step == settings.steps()) {
             List<Evaluation> found = optimizeTargets(scale, tasks);
             rows.addAll(found);
-            double[] best = Batches.of(found, settings.budget()).stream()
+            double[] best = MiniBatches.of(found, settings.budget()).stream()
                     .mapToDouble(task ->
                             task.stream().mapToDouble(Evaluation::value).max().orElseThrow())
                     .toArray();
@@ -113,14 +114,14 @@ final class MetaTraining implements Job.Session {
                     .max()
                     .orElseThrow();
         }
-        List<Example> shuffled = Batches.shuffled(Loss.standardized(examples), own.at("order"));
-        Batches.of(shuffled, settings.training().batchSize()).forEach(batch -> update(loss, batch));
+        List<Example> shuffled = MiniBatches.shuffled(Loss.standardized(examples), own.at("order"));
+        MiniBatches.of(shuffled, settings.training().batchSize()).forEach(batch -> update(loss, batch));
         return -meanLogRegret(practices.stream().map(Practice::table).toArray(double[][]::new), best);
     }
 
     private static List<List<Decision>> practice(List<Practice> practices, Optimizer optimizer, Job.Tasks tasks) {
         return tasks.map(
-                Batches.of(practices, EPISODES_PER_BATCH),
+                MiniBatches.of(practices, EPISODES_PER_BATCH),
                 batches -> batches.stream()
                         .map(batch -> batch.stream()
                                 .map(each -> new Problem(point -> each.table()[point], each.seed()))
@@ -146,7 +147,7 @@ final class MetaTraining implements Job.Session {
     }
 
     /** Optimizes each task alone, and calls the function only at the chosen points. */
-    private record Targets(Candidates candidates, Optimizer optimizer, Scale scale, Seed seed)
+    private record Targets(CandidatePoints candidates, Optimizer optimizer, Scale scale, Seed seed)
             implements Job.Work<Integer, Evaluation> {
         @Override
         public List<Evaluation> apply(List<Integer> targets) {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.waggle.executor.engine.TensorRows;
-import org.waggle.explore.network.Network;
-import org.waggle.explore.network.Network.Layer;
+import org.waggle.explore.network.LinearLayers;
+import org.waggle.explore.network.LinearLayers.Layer;
 
 /**
  * The inputs and outputs of {@code acquisition.py}.
@@ -15,7 +15,7 @@ import org.waggle.explore.network.Network.Layer;
  * @param points the candidates, [candidates][dimensions]
  * @param budget the history has this many slots: a start token, and all evaluations but the last
  */
-record NeuralProcess(Network network, double[][] points, int budget, int buckets) implements Serializable {
+record NeuralProcess(LinearLayers network, double[][] points, int budget, int buckets) implements Serializable {
     private static final double LOWEST = -0.1;
     private static final double RANGE = 1.2;
 
@@ -32,14 +32,14 @@ record NeuralProcess(Network network, double[][] points, int budget, int buckets
         layers.add(new Layer("buckets", width, model.buckets()));
         layers.addAll(mlp("value", 2, width, 1));
         Map<String, Integer> settings = Map.of("layers", model.layers(), "heads", model.heads());
-        return new NeuralProcess(Network.of("acquisition.py", layers, settings), points, budget, model.buckets());
+        return new NeuralProcess(LinearLayers.of("acquisition.py", layers, settings), points, budget, model.buckets());
     }
 
     private static List<Layer> mlp(String name, int inputs, int hidden, int outputs) {
         return List.of(new Layer(name + ".0", inputs, hidden), new Layer(name + ".1", hidden, outputs));
     }
 
-    List<TensorRows> inputs(List<History> histories) {
+    List<TensorRows> inputs(List<EvaluationHistory> histories) {
         return List.of(
                 new TensorRows(
                         histories.stream().map(this::tokens).toArray(float[][]::new),
@@ -50,7 +50,7 @@ record NeuralProcess(Network network, double[][] points, int budget, int buckets
     }
 
     /** A token is x, y and 1 for an evaluation, x, 0 and -1 for a candidate, and zeros for the start. */
-    private float[] tokens(History history) {
+    private float[] tokens(EvaluationHistory history) {
         int size = points[0].length + 2;
         float[] tokens = new float[(budget + points.length) * size];
         for (int i = 0; i < history.points().size(); i++) {
@@ -81,13 +81,13 @@ record NeuralProcess(Network network, double[][] points, int budget, int buckets
         return (float) (4 * value - 2);
     }
 
-    private float[] mask(History history) {
+    private float[] mask(EvaluationHistory history) {
         float[] mask = new float[budget];
         Arrays.fill(mask, 0, history.points().size() + 1, 1);
         return mask;
     }
 
-    private float[] progress(History history) {
+    private float[] progress(EvaluationHistory history) {
         return new float[] {
             centered(history.best()), centered((double) history.points().size() / budget)
         };

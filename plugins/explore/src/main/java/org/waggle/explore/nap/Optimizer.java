@@ -28,7 +28,8 @@ record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition
      * @param logProbability of the point under the policy
      * @param baseline the value head's estimate of the return
      */
-    record Decision(History before, int point, double logProbability, double baseline) implements Serializable {}
+    record Decision(EvaluationHistory before, int point, double logProbability, double baseline)
+            implements Serializable {}
 
     /** Whether the learned policy samples or takes its best point. The baselines explore at random. */
     enum Mode {
@@ -38,7 +39,8 @@ record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition
 
     /** Returns the {@code budget} decisions of each problem. */
     List<List<Decision>> run(List<Problem> problems, Mode mode) {
-        List<History> histories = new ArrayList<>(Collections.nCopies(problems.size(), History.EMPTY));
+        List<EvaluationHistory> histories =
+                new ArrayList<>(Collections.nCopies(problems.size(), EvaluationHistory.EMPTY));
         List<List<Decision>> decisions =
                 problems.stream().<List<Decision>>map(any -> new ArrayList<>()).toList();
         try (TorchModule module = process.network().open(weights)) {
@@ -62,7 +64,7 @@ record Optimizer(NeuralProcess process, float[] weights, Acquisition acquisition
         return decisions;
     }
 
-    private Decision decide(History history, float[] output, Mode mode, Seed seed) {
+    private Decision decide(EvaluationHistory history, float[] output, Mode mode, Seed seed) {
         boolean isRandom =
                 acquisition == Acquisition.RANDOM || (acquisition != Acquisition.LEARNED && mode == Mode.EXPLORE);
         double[] scores;

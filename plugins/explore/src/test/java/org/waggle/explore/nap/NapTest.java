@@ -13,7 +13,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Job;
 import org.waggle.executor.engine.TorchModule;
 import org.waggle.explore.Jobs;
-import org.waggle.explore.nap.Candidates.Evaluation;
+import org.waggle.explore.nap.CandidatePoints.Evaluation;
 import org.waggle.explore.nap.Loss.Example;
 import org.waggle.explore.nap.Optimizer.Decision;
 
@@ -22,7 +22,7 @@ class NapTest {
             NeuralProcess.of(new ModelSettings(8, 1, 2, 2), new double[][] {{0.1}, {0.5}, {0.9}}, 3);
     private static final Loss LOSS = new Loss(PROCESS, new TrainingSettings(1, 1, 1, 0.15, 0.5, 0.5, 2, 0.01), true);
     private static final double[] TABLE = {0.9, 0, 1};
-    private static final History FIRST = History.EMPTY.with(0, 0.9);
+    private static final EvaluationHistory FIRST = EvaluationHistory.EMPTY.with(0, 0.9);
     /** The value, then each point's acquisition logit and two bucket logits. */
     private static final float[] OUTPUT = {0.4f, 5, 1, 2, 0.2f, 0, 0, -0.3f, 0.5f, -1};
 
@@ -37,8 +37,8 @@ class NapTest {
     /** The regrets are 0.1 and 0, so the rewards are 1 / 2 and, at the floor, 2 / 2. */
     @Test
     void advantagesAreGaeOfTheLogRegret() {
-        List<Example> examples =
-                LOSS.examples(List.of(new Decision(History.EMPTY, 0, 0, 0.2), new Decision(FIRST, 2, 0, 0.6)), TABLE);
+        List<Example> examples = LOSS.examples(
+                List.of(new Decision(EvaluationHistory.EMPTY, 0, 0, 0.2), new Decision(FIRST, 2, 0, 0.6)), TABLE);
 
         assertThat(examples.get(1).advantage()).isCloseTo(1 - 0.6, within(1e-12));
         assertThat(examples.get(0).advantage()).isCloseTo(0.5 + 0.5 * 0.6 - 0.2 + 0.25 * 0.4, within(1e-12));
@@ -78,8 +78,8 @@ class NapTest {
 
     @Test
     void theOutputsDependOnTheHistoryButNotOnItsOrder() {
-        List<History> histories =
-                List.of(FIRST.with(1, 0), History.EMPTY.with(1, 0).with(0, 0.9), FIRST.with(1, 0.7));
+        List<EvaluationHistory> histories =
+                List.of(FIRST.with(1, 0), EvaluationHistory.EMPTY.with(1, 0).with(0, 0.9), FIRST.with(1, 0.7));
 
         try (TorchModule module =
                 PROCESS.network().open(PROCESS.network().initial(new Seed(1)).weights())) {

@@ -101,14 +101,14 @@ public final class Chain {
     }
 
     /** Returns the denoiser's input for a path before a step. */
-    public Query query(Particle path, int step) {
-        return new Query(path.prompt(), path.latent(), level(step).time(), true);
+    public DenoiserInput query(Particle path, int step) {
+        return new DenoiserInput(path.prompt(), path.latent(), level(step).time(), true);
     }
 
     /** Returns the predictions for paths before a step, [paths][latent]. Equal latents are evaluated once. */
     public float[][] predict(List<Particle> paths, int step) {
-        DistinctQueries queries =
-                DistinctQueries.of(paths.stream().map(path -> query(path, step)).toList());
+        DistinctInputs queries =
+                DistinctInputs.of(paths.stream().map(path -> query(path, step)).toList());
         int next = 0;
         for (int i = 0; i < paths.size(); i++) {
             if (queries.indices()[i] == next) {

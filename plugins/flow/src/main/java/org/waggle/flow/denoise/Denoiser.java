@@ -6,10 +6,10 @@ import org.waggle.flow.schedule.Scheduler;
 /** Predicts the noise, velocity or clean sample of noisy latents; the {@link Scheduler} knows which. */
 public interface Denoiser {
     /** Returns the predictions, [queries][latent]. */
-    float[][] predict(List<Query> queries);
+    float[][] predict(List<DenoiserInput> queries);
 
     /**
      * Returns the gradients with respect to the latents, given those of the predictions; both are [queries][latent].
      */
-    float[][] latentGradients(List<Query> queries, float[][] gradients);
+    float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients);
 }

@@ -48,7 +48,7 @@ public record Example(Image values, boolean isLatent, Seed seed) {
                     Level level =
                             scheduler.level((token + seed.at("level").at(token).uniform()) / count);
                     float[] noise = Vectors.noise(clean.length, seed.at(token));
-                    Query query = new Query(prompt, level.noised(clean, noise), level.time(), false);
+                    DenoiserInput query = new DenoiserInput(prompt, level.noised(clean, noise), level.time(), false);
                     return Term.regression(token, query, scheduler.target(level, clean, noise), 1);
                 })
                 .toList();

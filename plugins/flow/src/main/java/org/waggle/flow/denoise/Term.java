@@ -10,7 +10,7 @@ import org.waggle.flow.schedule.Vectors;
  * @param target y, as large as a latent
  * @param weight multiplies the log-probability
  */
-public record Term(int token, Query query, Transition transition, Kind kind, float[] target, double weight) {
+public record Term(int token, DenoiserInput query, Transition transition, Kind kind, float[] target, double weight) {
     private static final double LOG_ROOT_TWO_PI = Math.log(2 * Math.PI) / 2;
 
     /** What the log-probability is. */
@@ -24,7 +24,7 @@ public record Term(int token, Query query, Transition transition, Kind kind, flo
     }
 
     /** Returns a term that regresses the prediction on a target. */
-    public static Term regression(int token, Query query, float[] target, double weight) {
+    public static Term regression(int token, DenoiserInput query, float[] target, double weight) {
         return new Term(token, query, Transition.PREDICTION, Kind.SQUARED, target, weight);
     }
 

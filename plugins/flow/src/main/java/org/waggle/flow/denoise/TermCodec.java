@@ -71,7 +71,7 @@ final class TermCodec {
             boolean isGuided = in.getInt() > 0;
             float[] latent = arrays[in.getInt()];
             float[] target = arrays[in.getInt()];
-            Query query = new Query(prompt, latent, in.getDouble(), isGuided);
+            DenoiserInput query = new DenoiserInput(prompt, latent, in.getDouble(), isGuided);
             double weight = in.getDouble();
             Transition step = new Transition(affine(in), in.getDouble(), affine(in), in.getDouble(), in.getDouble());
             terms.add(new Term(token, query, step, kind, target, weight));

@@ -25,8 +25,8 @@ import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.TorchModule;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.flow.denoise.Denoiser;
+import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.denoise.DenoisingSession;
-import org.waggle.flow.denoise.Query;
 import org.waggle.flow.denoise.Term;
 
 /** A diffusion model with its denoiser's weights loaded. A token's log-probability is that of its {@link Term}. */
@@ -42,13 +42,13 @@ final class DiffusionPolicy implements Policy, Denoiser {
     }
 
     @Override
-    public float[][] predict(List<Query> queries) {
+    public float[][] predict(List<DenoiserInput> queries) {
         GuidedBatch batch = new GuidedBatch(shape, settings, queries);
         return batch.predictions(network.infer(batch.inputs()));
     }
 
     @Override
-    public float[][] latentGradients(List<Query> queries, float[][] gradients) {
+    public float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients) {
         GuidedBatch batch = new GuidedBatch(shape, settings, queries);
         return batch.latentGradients(network.inputGradient(batch.inputs(), batch.rowGradients(gradients)));
     }
@@ -135,7 +135,7 @@ final class DiffusionPolicy implements Policy, Denoiser {
         public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
             DenoisingSession session = session(batch);
             TermBatch terms = new TermBatch(batch, session);
-            List<Query> queries = terms.queries().distinct();
+            List<DenoiserInput> queries = terms.queries().distinct();
             List<TokenScores> seen = new ArrayList<>();
             UnaryOperator<float[][]> derivatives = predictions -> {
                 seen.add(terms.scores(predictions));
@@ -153,7 +153,7 @@ final class DiffusionPolicy implements Policy, Denoiser {
             return seen.get(0);
         }
 
-        private void pass(List<Query> queries, UnaryOperator<float[][]> derivatives) {
+        private void pass(List<DenoiserInput> queries, UnaryOperator<float[][]> derivatives) {
             GuidedBatch batch = new GuidedBatch(shape, settings, queries);
             gradient.add(batch.inputs(), rows -> batch.rowGradients(derivatives.apply(batch.predictions(rows))));
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.TensorRows;
-import org.waggle.flow.denoise.Query;
+import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.schedule.Vectors;
 
 /**
@@ -14,31 +14,31 @@ import org.waggle.flow.schedule.Vectors;
  * prediction is negative + scale × (prompt - negative).
  */
 final class GuidedBatch {
-    private final List<Query> queries;
+    private final List<DenoiserInput> queries;
     private final List<TensorRows> inputs = new ArrayList<>();
     private final double scale;
 
     /** The row with each query's negative prompt; -1 without guidance. */
     private final int[] negatives;
 
-    GuidedBatch(DiffusionShape shape, ComputeSettings settings, List<Query> queries) {
+    GuidedBatch(DiffusionShape shape, ComputeSettings settings, List<DenoiserInput> queries) {
         this.queries = queries;
         this.scale = shape.guidance();
         this.negatives = new int[queries.size()];
         TextConditioning text = shape.pipeline().text();
         int[] negative = shape.isGuided() ? text.tokens(shape.negativePrompt()) : new int[0];
-        List<Query> rows = new ArrayList<>(queries);
+        List<DenoiserInput> rows = new ArrayList<>(queries);
         for (int i = 0; i < negatives.length; i++) {
-            Query query = queries.get(i);
+            DenoiserInput query = queries.get(i);
             negatives[i] = shape.isGuided() && query.isGuided() ? rows.size() : -1;
             if (negatives[i] >= 0) {
-                rows.add(new Query(negative, query.latent(), query.time(), false));
+                rows.add(new DenoiserInput(negative, query.latent(), query.time(), false));
             }
         }
         inputs.add(shape.pipeline()
                 .denoiser()
                 .latent()
-                .rows(rows.stream().map(Query::latent).toArray(float[][]::new)));
+                .rows(rows.stream().map(DenoiserInput::latent).toArray(float[][]::new)));
         inputs.add(new TensorRows(
                 rows.stream().map(row -> new float[] {(float) row.time()}).toArray(float[][]::new)));
         IntStream.range(0, text.encoders().size()).forEach(encoder -> {

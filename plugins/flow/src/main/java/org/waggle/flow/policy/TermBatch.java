@@ -8,7 +8,7 @@ import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.flow.denoise.DenoisingSession;
-import org.waggle.flow.denoise.DistinctQueries;
+import org.waggle.flow.denoise.DistinctInputs;
 import org.waggle.flow.denoise.Term;
 import org.waggle.flow.schedule.Vectors;
 
@@ -19,7 +19,7 @@ import org.waggle.flow.schedule.Vectors;
 final class TermBatch {
     private final List<Term> terms = new ArrayList<>();
     private final List<Integer> places = new ArrayList<>();
-    private final DistinctQueries queries;
+    private final DistinctInputs queries;
     private final float[][] reference;
     private final int scored;
 
@@ -41,10 +41,10 @@ final class TermBatch {
             }
             first += sequence.tokens().length + extra;
         }
-        this.queries = DistinctQueries.of(terms.stream().map(Term::query).toList());
+        this.queries = DistinctInputs.of(terms.stream().map(Term::query).toList());
     }
 
-    DistinctQueries queries() {
+    DistinctInputs queries() {
         return queries;
     }
 

@@ -15,9 +15,9 @@ import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.ComponentAlias;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
+import org.waggle.executor.task.BadRowAction;
 import org.waggle.executor.task.Epochs;
 import org.waggle.executor.task.RowTask;
-import org.waggle.executor.task.Unfit;
 
 /**
  * Stands for a dataset of the format {@code images}. As a task it serves only stored runs that have no snapshot: they
@@ -42,7 +42,7 @@ public record ImageFolder(
         @Default("refuse")
         @Doc(
                 "Action for an image that is missing or corrupt, or whose prompt is too long: drop skips it, refuse fails the run.")
-        Unfit invalid)
+        BadRowAction invalid)
         implements ImageTask, ComponentAlias {
     private static final String USUAL_PROMPT_KEY = "text";
     private static final double USUAL_SHARE = 0.05;

@@ -19,7 +19,12 @@ class TermTest {
     void theGradientIsThatOfFiniteDifferences(Term.Kind kind) {
         Transition transition = new Transition(new Affine(0.9, -0.3), 0.4, new Affine(1.2, -0.7), 1, 0.5);
         Term term = new Term(
-                0, new Query(new int[1], new float[] {0.2f, 3}, 7, true), transition, kind, new float[] {0.5f, 2}, 0.8);
+                0,
+                new DenoiserInput(new int[1], new float[] {0.2f, 3}, 7, true),
+                transition,
+                kind,
+                new float[] {0.5f, 2},
+                0.8);
         float[] prediction = {0.1f, -0.4f};
         float[] reference = {0.3f, 2.5f};
         ToDoubleFunction<float[]> loss =

@@ -19,8 +19,8 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.StepContext;
 import org.waggle.flow.denoise.Codec;
 import org.waggle.flow.denoise.Denoiser;
+import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.denoise.DenoisingSession;
-import org.waggle.flow.denoise.Query;
 import org.waggle.flow.denoise.Term;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.schedule.BetaScheduler;
@@ -108,15 +108,15 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
     }
 
     @Override
-    public float[][] predict(List<Query> queries) {
+    public float[][] predict(List<DenoiserInput> queries) {
         return queries.stream()
                 .map(query -> new float[] {prediction(query.time(), query.latent()[0])})
                 .toArray(float[][]::new);
     }
 
     @Override
-    public float[][] latentGradients(List<Query> queries, float[][] gradients) {
-        Query query = queries.get(0);
+    public float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients) {
+        DenoiserInput query = queries.get(0);
         float rise =
                 prediction(query.time(), query.latent()[0] + STEP) - prediction(query.time(), query.latent()[0] - STEP);
         return new float[][] {{gradients[0][0] * rise / (2 * STEP)}};

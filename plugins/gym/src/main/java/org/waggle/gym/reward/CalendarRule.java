@@ -18,7 +18,7 @@ record CalendarRule() implements GymScorer {
         if (answer == null || answer.isEmpty()) {
             return 0;
         }
-        String given = PythonText.strip(answer);
+        String given = PythonStrings.strip(answer);
         return switch (entry.noted("task").asText()) {
             case "weekday_offset", "weekday_of_date_from_first_date", "weekday_of_date" ->
                 weekday(given, entry.answer());
@@ -40,8 +40,8 @@ record CalendarRule() implements GymScorer {
     }
 
     private static double number(String given, String wanted) {
-        BigInteger number = PythonText.integer(given).orElse(null);
-        BigInteger oracle = PythonText.integer(wanted).orElse(null);
+        BigInteger number = PythonStrings.integer(given).orElse(null);
+        BigInteger oracle = PythonStrings.integer(wanted).orElse(null);
         if (number == null || oracle == null) {
             return 0;
         }

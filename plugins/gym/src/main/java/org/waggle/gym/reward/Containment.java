@@ -12,6 +12,6 @@ record Containment() implements GymScorer {
         if (answer == null || answer.isEmpty() || !answer.contains(wanted)) {
             return 0;
         }
-        return (double) PythonText.length(wanted) / PythonText.length(answer);
+        return (double) PythonStrings.length(wanted) / PythonStrings.length(answer);
     }
 }

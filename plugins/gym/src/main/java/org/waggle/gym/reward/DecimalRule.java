@@ -24,8 +24,8 @@ record DecimalRule() implements GymScorer {
             return 0;
         }
         int places = entry.noted("difficulty", "decimal_places").path(1).asInt();
-        Optional<BigDecimal> given = PythonText.decimal(answer);
-        Optional<BigDecimal> wanted = PythonText.decimal(entry.answer());
+        Optional<BigDecimal> given = PythonStrings.decimal(answer);
+        Optional<BigDecimal> wanted = PythonStrings.decimal(entry.answer());
         if (given.isEmpty() || wanted.isEmpty()) {
             return 0;
         }

@@ -16,8 +16,8 @@ record FractionRule() implements GymScorer {
 
     private record Fraction(BigInteger numerator, BigInteger denominator) {
         static Optional<Fraction> of(String numerator, String denominator) {
-            return PythonText.integer(numerator)
-                    .flatMap(above -> PythonText.integer(denominator).map(below -> new Fraction(above, below)));
+            return PythonStrings.integer(numerator)
+                    .flatMap(above -> PythonStrings.integer(denominator).map(below -> new Fraction(above, below)));
         }
 
         static Fraction noted(GymEntry entry, String prefix) {
@@ -44,7 +44,7 @@ record FractionRule() implements GymScorer {
     }
 
     private static Optional<Fraction> parse(String answer) {
-        String cleaned = PythonText.strip(PythonText.strip(answer).replaceAll("^\\$++|(?<!\\$)\\$++$", ""));
+        String cleaned = PythonStrings.strip(PythonStrings.strip(answer).replaceAll("^\\$++|(?<!\\$)\\$++$", ""));
         Matcher latex = LATEX.matcher(cleaned);
         if (latex.lookingAt()) {
             return Fraction.of(latex.group(1), latex.group(2));

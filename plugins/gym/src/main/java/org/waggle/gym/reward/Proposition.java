@@ -78,7 +78,7 @@ sealed interface Proposition {
     }
 
     private static Optional<Proposition> parse(String text, int depth) {
-        String sentence = PythonText.strip(text);
+        String sentence = PythonStrings.strip(text);
         if (sentence.isEmpty() || depth > DEEPEST) {
             return Optional.empty();
         }

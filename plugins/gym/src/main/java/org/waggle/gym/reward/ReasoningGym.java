@@ -63,6 +63,6 @@ public record ReasoningGym(
     }
 
     private @Nullable String answer(String text) {
-        return extractAnswer ? AnswerTag.last(text).map(PythonText::strip).orElse(null) : text;
+        return extractAnswer ? AnswerTag.last(text).map(PythonStrings::strip).orElse(null) : text;
     }
 }

@@ -55,7 +55,7 @@ public record Arc1d(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         String name = chance.of(rules.isEmpty() ? List.copyOf(ArcRules.ALL.keySet()) : rules);
         int size = chance.from(minSize, maxSize);
         List<int[]> inputs = new ArrayList<>();

@@ -11,17 +11,17 @@ final class ArcInputs {
 
     private ArcInputs() {}
 
-    private static int color(Chance chance) {
+    private static int color(SequentialRandom chance) {
         return chance.from(1, COLORS);
     }
 
-    private static int colorBut(int other, Chance chance) {
+    private static int colorBut(int other, SequentialRandom chance) {
         int color = chance.from(1, COLORS - 1);
         return color < other ? color : color + 1;
     }
 
     /** Colours of a block: one for all cells, or one for each. */
-    private static int[] block(boolean isSolid, int length, Chance chance) {
+    private static int[] block(boolean isSolid, int length, SequentialRandom chance) {
         int color = color(chance);
         return ArcRule.row(length, place -> isSolid ? color : color(chance));
     }
@@ -53,7 +53,7 @@ final class ArcInputs {
         return (chance, size) -> Optional.of(ArcRule.row(size, place -> chance.with(0.5) ? chance.from(1, colors) : 0));
     }
 
-    static Optional<int[]> halfMovable(Chance chance, int size) {
+    static Optional<int[]> halfMovable(SequentialRandom chance, int size) {
         int length = chance.from(1, size / 2);
         int from = chance.from(0, size - 2 * length);
         return Optional.of(placed(size, from, block(true, length, chance)));
@@ -79,7 +79,7 @@ final class ArcInputs {
     }
 
     /** Samples a block and a dot, with room to reflect the block around the dot. */
-    static Optional<int[]> reflectable(Chance chance, int size) {
+    static Optional<int[]> reflectable(SequentialRandom chance, int size) {
         return blockAndDot(2).drawn(chance, size).filter(row -> {
             int dot = IntStream.range(0, size)
                     .filter(place -> row[place] == 2)
@@ -91,7 +91,7 @@ final class ArcInputs {
         });
     }
 
-    static Optional<int[]> twoPoints(Chance chance, int size) {
+    static Optional<int[]> twoPoints(SequentialRandom chance, int size) {
         int one = chance.from(0, size - 1);
         int other = chance.from(0, size - 1);
         int color = color(chance);
@@ -112,7 +112,7 @@ final class ArcInputs {
         };
     }
 
-    static Optional<int[]> noisy(Chance chance, int size) {
+    static Optional<int[]> noisy(SequentialRandom chance, int size) {
         int length = chance.from(2, size);
         int[] row = placed(size, chance.from(0, size - length), block(true, length, chance));
         int color = row[ArcBlock.only(row).from()];
@@ -131,7 +131,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    static Optional<int[]> noisyInside(Chance chance, int size) {
+    static Optional<int[]> noisyInside(SequentialRandom chance, int size) {
         int length = chance.from(6, size);
         int from = chance.from(0, size - length);
         int color = color(chance);
@@ -163,7 +163,7 @@ final class ArcInputs {
     }
 
     /** Samples blocks of {@code least} to {@code most} cells, separated by gaps. */
-    private static List<ArcBlock> blocks(Chance chance, int size, int least, int most) {
+    private static List<ArcBlock> blocks(SequentialRandom chance, int size, int least, int most) {
         List<ArcBlock> blocks = new ArrayList<>();
         int place = 0;
         while (place + least <= size) {
@@ -183,7 +183,7 @@ final class ArcInputs {
         return row;
     }
 
-    static Optional<int[]> oneBiggest(Chance chance, int size) {
+    static Optional<int[]> oneBiggest(SequentialRandom chance, int size) {
         List<ArcBlock> blocks = blocks(chance, size, 2, 6);
         int most = blocks.stream().mapToInt(ArcBlock::length).max().orElse(0);
         long biggest = blocks.stream().filter(block -> block.length() == most).count();
@@ -192,18 +192,18 @@ final class ArcInputs {
                 : Optional.of(painted(size, blocks, chance.from(2, COLORS)));
     }
 
-    static Optional<int[]> unsorted(Chance chance, int size) {
+    static Optional<int[]> unsorted(SequentialRandom chance, int size) {
         List<ArcBlock> blocks = blocks(chance, size, 1, 6);
         return blocks.size() < 2 ? Optional.empty() : Optional.of(painted(size, blocks, color(chance)));
     }
 
-    static Optional<int[]> halvable(Chance chance, int size) {
+    static Optional<int[]> halvable(SequentialRandom chance, int size) {
         List<ArcBlock> blocks = blocks(chance, size, 2, size / 2);
         return blocks.size() < 2 ? Optional.empty() : Optional.of(painted(size, blocks, 2));
     }
 
     /** Samples a shuffled sequence of blocks of 1, 2, … cells, as many as fit. */
-    static Optional<int[]> unsortedSequence(Chance chance, int size) {
+    static Optional<int[]> unsortedSequence(SequentialRandom chance, int size) {
         int most = 1;
         while ((most + 1) * (most + 4) / 2 <= size) {
             most++;
@@ -218,7 +218,7 @@ final class ArcInputs {
         return most < 2 ? Optional.empty() : Optional.of(row);
     }
 
-    static Optional<int[]> twoSizes(Chance chance, int size) {
+    static Optional<int[]> twoSizes(SequentialRandom chance, int size) {
         int one = chance.from(2, 8);
         int other = chance.from(2, 8);
         if (one == other || one + other + 1 > size) {
@@ -229,7 +229,7 @@ final class ArcInputs {
         return Optional.of(painted(size, List.of(new ArcBlock(from, from + one), new ArcBlock(next, next + other)), 3));
     }
 
-    static Optional<int[]> palette(Chance chance, int size) {
+    static Optional<int[]> palette(SequentialRandom chance, int size) {
         int length = chance.from(2, 4);
         List<ArcBlock> blocks = new ArrayList<>(blocks(chance, size, length, length));
         while (!blocks.isEmpty()
@@ -251,7 +251,7 @@ final class ArcInputs {
         return blocks.isEmpty() ? Optional.empty() : Optional.of(row);
     }
 
-    static Optional<int[]> withPairs(Chance chance, int size) {
+    static Optional<int[]> withPairs(SequentialRandom chance, int size) {
         List<Integer> lengths = new ArrayList<>(List.of(2));
         int left = size - 4;
         while (left > 0) {
@@ -270,7 +270,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    static Optional<int[]> wallAndPixels(Chance chance, int size) {
+    static Optional<int[]> wallAndPixels(SequentialRandom chance, int size) {
         int wall = chance.with(0.5) ? 0 : size - 1;
         int[] row = new int[size];
         row[wall] = 5;
@@ -280,7 +280,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    static Optional<int[]> blockAndPixel(Chance chance, int size) {
+    static Optional<int[]> blockAndPixel(SequentialRandom chance, int size) {
         int length = chance.from(3, size - 5);
         int from = chance.from(2, size - length - 2);
         int color = color(chance);
@@ -290,7 +290,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    static Optional<int[]> blockAndSeeds(Chance chance, int size) {
+    static Optional<int[]> blockAndSeeds(SequentialRandom chance, int size) {
         int length = chance.from(2, 4);
         int from = chance.from(2, size - length - 2);
         int[] row = new int[size];
@@ -301,7 +301,7 @@ final class ArcInputs {
         return Optional.of(row);
     }
 
-    static Optional<int[]> pattern(Chance chance, int size) {
+    static Optional<int[]> pattern(SequentialRandom chance, int size) {
         int length = chance.from(2, 5);
         int[] pattern = block(false, length, chance);
         return 2 * length >= size

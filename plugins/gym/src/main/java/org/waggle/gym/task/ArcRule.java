@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 record ArcRule(Inputs inputs, Output output) {
     /** Samples a row of the given size; empty if the sample is invalid for the rule. */
     interface Inputs {
-        Optional<int[]> drawn(Chance chance, int size);
+        Optional<int[]> drawn(SequentialRandom chance, int size);
     }
 
     /** Maps a row to a row of the same size, without modifying the input. */

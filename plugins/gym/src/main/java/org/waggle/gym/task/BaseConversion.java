@@ -38,7 +38,7 @@ public record BaseConversion(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         int from = chance.from(minBase, maxBase);
         int other = chance.from(minBase, maxBase - 1);
         int to = other < from ? other : other + 1;

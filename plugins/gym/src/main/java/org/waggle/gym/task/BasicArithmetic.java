@@ -75,7 +75,7 @@ public record BasicArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         int terms = chance.from(minTerms, maxTerms);
         int digits = chance.from(minDigits, maxDigits);
         String expression = String.join(" ", new RandomExpression(this, digits, chance).parts(terms));

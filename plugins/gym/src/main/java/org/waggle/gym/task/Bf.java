@@ -60,11 +60,11 @@ public record Bf(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         return Optional.of(question(BfProgram.printing(word(chance))));
     }
 
-    private String word(Chance chance) {
+    private String word(SequentialRandom chance) {
         if (words == Words.ENGLISH) {
             return chance.of(fitting(minLetters, maxLetters, letters));
         }

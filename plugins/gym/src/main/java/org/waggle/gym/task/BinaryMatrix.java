@@ -43,7 +43,7 @@ public record BinaryMatrix(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         int size = chance.from(minSize, maxSize);
         int zero = chance.from(0, size * size - 1);
         int[][] matrix = new int[size][size];

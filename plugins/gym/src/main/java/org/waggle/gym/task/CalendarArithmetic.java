@@ -83,13 +83,13 @@ public record CalendarArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         CalendarQuestion asked = chance.of(questions);
         return Optional.of(question(asked, GymJson.tree(asked.parameters(this, chance))));
     }
 
     /** Samples a date in the configured year. */
-    LocalDate day(Chance chance) {
+    LocalDate day(SequentialRandom chance) {
         LocalDate first = LocalDate.of(year, 1, 1);
         return first.withDayOfYear(chance.from(1, first.lengthOfYear()));
     }

@@ -25,7 +25,7 @@ public enum CalendarQuestion {
     /** A weekday some days before or after a date. */
     WEEKDAY_OFFSET("start_date", "offset_days") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             int days = chance.from(1, settings.mostDays());
             return Map.of(START, settings.day(chance).toString(), "offset_days", chance.with(0.5) ? days : -days);
         }
@@ -52,7 +52,7 @@ public enum CalendarQuestion {
     /** The weekday of a date. */
     WEEKDAY_OF_DATE("target_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             return Map.of(TARGET, settings.day(chance).toString());
         }
 
@@ -70,7 +70,7 @@ public enum CalendarQuestion {
     /** The weekday of a date, given a hypothetical weekday for January 1. */
     WEEKDAY_OF_DATE_FROM_FIRST_DATE("year", "first_day", "target_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             LocalDate first = LocalDate.of(settings.year(), 1, 1);
             int days = chance.from(1, Math.min(settings.mostDays(), first.lengthOfYear() - 1));
             return Map.of(
@@ -100,7 +100,7 @@ public enum CalendarQuestion {
     /** The day of the month of a recurring event, such as the second Tuesday. */
     RECURRING_EVENT_DAY("year", "month", "ordinal", "weekday") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             return Map.of(
                     YEAR,
                     settings.year(),
@@ -136,7 +136,7 @@ public enum CalendarQuestion {
     /** How often a weekday occurs between two dates, inclusive. */
     COUNT_DAYS("year", "start_date", "end_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             Map<String, Object> range = range(settings, chance);
             range.put(YEAR, settings.year());
             range.put(WEEKDAY, spoken(weekday(chance)));
@@ -173,7 +173,7 @@ public enum CalendarQuestion {
     /** The number of business days (Monday to Friday) between two dates, inclusive. */
     COUNT_BUSINESS_DAYS("start_date", "end_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             return range(settings, chance);
         }
 
@@ -202,7 +202,7 @@ public enum CalendarQuestion {
     /** Whether a year is a leap year. */
     IS_LEAP_YEAR("year", "is_leap") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, Chance chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
             int around = settings.leapYears() / 2;
             int year = chance.from(settings.year() - around, settings.year() + around);
             return Map.of(YEAR, year, "is_leap", Year.isLeap(year));
@@ -255,7 +255,7 @@ public enum CalendarQuestion {
     }
 
     /** Samples a question's parameters, keyed as in reasoning-gym's metadata. */
-    abstract Map<String, Object> parameters(CalendarArithmetic settings, Chance chance);
+    abstract Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance);
 
     /** Builds the question and its answer from the parameters. */
     abstract Asked asked(JsonNode noted);
@@ -265,7 +265,7 @@ public enum CalendarQuestion {
         return Stream.of(metadata);
     }
 
-    private static Map<String, Object> range(CalendarArithmetic settings, Chance chance) {
+    private static Map<String, Object> range(CalendarArithmetic settings, SequentialRandom chance) {
         LocalDate start = settings.day(chance);
         int left = start.lengthOfYear() - start.getDayOfYear();
         LocalDate end = start.plusDays(chance.from(0, Math.min(left, settings.mostDays())));
@@ -284,7 +284,7 @@ public enum CalendarQuestion {
         return LocalDate.parse(text);
     }
 
-    private static DayOfWeek weekday(Chance chance) {
+    private static DayOfWeek weekday(SequentialRandom chance) {
         return DayOfWeek.of(chance.from(1, 7));
     }
 

@@ -68,7 +68,7 @@ public record DecimalArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         int terms = chance.from(minTerms, maxTerms);
         List<String> numbers = new ArrayList<>();
         for (int term = 0; term < terms; term++) {
@@ -85,7 +85,7 @@ public record DecimalArithmetic(
     }
 
     /** Builds an expression by recursive random splits, parenthesizing each subexpression with probability 1/2. */
-    private String grouped(List<String> numbers, Chance chance) {
+    private String grouped(List<String> numbers, SequentialRandom chance) {
         if (numbers.size() == 1) {
             return numbers.get(0);
         }

@@ -67,7 +67,7 @@ public record FractionSimplification(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         long one = chance.from(minValue, maxValue);
         long other = chance.from(minValue, maxValue);
         long common = gcd(one, other);

@@ -20,7 +20,7 @@ public sealed interface GymGenerator extends Component
     GymKind kind();
 
     /** Samples a question, or returns empty if the sample is invalid. All randomness comes from {@code chance}. */
-    Optional<GymQuestion> draw(Chance chance);
+    Optional<GymQuestion> draw(SequentialRandom chance);
 
     /** Regenerates questions from their metadata, for verification. */
     @FunctionalInterface

@@ -109,7 +109,7 @@ public record GymTask(
         }
         GymGenerator generator = share.generator();
         for (int attempt = 0; attempt < TRIES; attempt++) {
-            Chance chance = new Chance(seed.at(attempt));
+            SequentialRandom chance = new SequentialRandom(seed.at(attempt));
             Optional<GymQuestion> question = generator.draw(chance);
             if (question.isPresent() && split == split(question.get())) {
                 return problem(
@@ -130,7 +130,7 @@ public record GymTask(
         return place < heldOutShare ? Split.HELD_OUT : Split.TRAIN;
     }
 
-    private String worded(GymQuestion question, Chance chance) {
+    private String worded(GymQuestion question, SequentialRandom chance) {
         return wording == Wording.SHORT ? question.brief() : chance.of(question.wordings());
     }
 

@@ -73,7 +73,7 @@ public record PropositionalLogic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(Chance chance) {
+    public Optional<GymQuestion> draw(SequentialRandom chance) {
         List<String> variables = variables(chance.from(minVariables, maxVariables));
         int count = chance.from(minPremises, maxPremises);
         List<String> premises = new ArrayList<>();
@@ -93,7 +93,7 @@ public record PropositionalLogic(
         return Optional.empty();
     }
 
-    private static String sentence(List<String> variables, int depth, Chance chance) {
+    private static String sentence(List<String> variables, int depth, SequentialRandom chance) {
         if (depth <= 1) {
             return chance.of(variables);
         }

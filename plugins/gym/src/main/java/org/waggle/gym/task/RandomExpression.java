@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * @param settings which operations, parentheses and signs may occur
  * @param digits maximum digits per sampled number
  */
-record RandomExpression(BasicArithmetic settings, int digits, Chance chance) {
+record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom chance) {
     private static final int MOST_DIGITS_OF_A_DIVIDEND = 18;
 
     /** Samples an expression as a list of numbers, operators and parentheses. */

@@ -54,7 +54,7 @@ class ReasoningGymTest {
     void answersAreExtractedAsTheGoldenOnes() {
         for (JsonNode row : Golden.json("reasoning-gym.json").get("extract_answer")) {
             String answer = AnswerTag.last(row.get("text").asText())
-                    .map(PythonText::strip)
+                    .map(PythonStrings::strip)
                     .orElse(null);
             assertThat(answer).isEqualTo(row.get("answer").textValue());
         }

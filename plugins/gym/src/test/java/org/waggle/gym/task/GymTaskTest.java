@@ -47,7 +47,7 @@ class GymTaskTest {
     void everyQuestionIsAnsweredRightByItsOwnAnswer(GymKind kind) {
         int drawn = 0;
         for (int i = 0; drawn < DRAWS; i++) {
-            Optional<GymQuestion> question = kind.paper().draw(new Chance(SEED.at(i)));
+            Optional<GymQuestion> question = kind.paper().draw(new SequentialRandom(SEED.at(i)));
             if (question.isPresent()) {
                 Problem problem =
                         GymProblem.of(question.get(), question.get().wordings().get(0));

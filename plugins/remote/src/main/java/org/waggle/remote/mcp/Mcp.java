@@ -74,7 +74,7 @@ public record Mcp(
 
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
-        Lease lease = new Lease(this);
+        SessionLease lease = new SessionLease(this);
         try {
             return new McpEpisode(
                     Chats.withTools(Chats.of(problem), lease.session().toolSchemas()), lease);

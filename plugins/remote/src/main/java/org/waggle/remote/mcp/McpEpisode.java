@@ -7,9 +7,9 @@ import org.waggle.common.spi.ToolEpisode;
 
 /** An episode whose tools run on an MCP server. */
 final class McpEpisode extends ToolEpisode {
-    private final Lease lease;
+    private final SessionLease lease;
 
-    McpEpisode(Chat opening, Lease lease) {
+    McpEpisode(Chat opening, SessionLease lease) {
         super(opening);
         this.lease = lease;
     }

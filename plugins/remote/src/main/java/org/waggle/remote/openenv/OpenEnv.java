@@ -97,9 +97,9 @@ public record OpenEnv(
     @Override
     public Episode open(Problem problem, Seed group, int sample) {
         ObjectNode arguments = resetArguments(problem, group);
-        Session session = admitted();
+        OpenEnvSession session = admitted();
         try {
-            return new OpenEnvEpisode(new Messages(this), session, problem, arguments);
+            return new OpenEnvEpisode(new OpenEnvMessages(this), session, problem, arguments);
         } catch (RuntimeException e) {
             session.close();
             throw e;
@@ -123,9 +123,9 @@ public record OpenEnv(
     }
 
     /** Opens a session, once the server has room for it. */
-    Session admitted() {
+    OpenEnvSession admitted() {
         SessionQueue queue = SessionQueue.of(url);
-        return queue.admit(() -> Session.tryOpen(service(), queue::released), Duration.ofSeconds(queueSeconds))
+        return queue.admit(() -> OpenEnvSession.tryOpen(service(), queue::released), Duration.ofSeconds(queueSeconds))
                 .orElseThrow(() -> RunException.input(
                         "Cannot call %s: the server stayed at capacity for %d s (raise its max_concurrent_envs, or"
                                 + " queue-seconds)",
@@ -148,6 +148,6 @@ public record OpenEnv(
 
     @Override
     public Optional<List<String>> rewardNames() {
-        return Optional.of(List.of(Messages.REWARD));
+        return Optional.of(List.of(OpenEnvMessages.REWARD));
     }
 }

@@ -22,13 +22,13 @@ final class OpenEnvEpisode implements Episode {
     private static final String NO_FIELDS = "{}";
     private static final Set<String> WARNED_URLS = ConcurrentHashMap.newKeySet();
 
-    private final Messages messages;
-    private final Session session;
+    private final OpenEnvMessages messages;
+    private final OpenEnvSession session;
     private final Chat opening;
     private final Optional<ServerTools> tools;
 
     /** Resets the session's environment. */
-    OpenEnvEpisode(Messages messages, Session session, Problem problem, ObjectNode resetArguments) {
+    OpenEnvEpisode(OpenEnvMessages messages, OpenEnvSession session, Problem problem, ObjectNode resetArguments) {
         this.messages = messages;
         this.session = session;
         OpenEnv settings = messages.settings();
@@ -71,7 +71,7 @@ final class OpenEnvEpisode implements Episode {
                         || data.filter(OpenEnvEpisode::isMcpAction).isEmpty())) {
             return tools.get().step(action);
         }
-        return data.map(this::send).orElseGet(() -> Messages.rejected("the action must be a JSON object"));
+        return data.map(this::send).orElseGet(() -> OpenEnvMessages.rejected("the action must be a JSON object"));
     }
 
     private static boolean isMcpAction(ObjectNode action) {
@@ -80,27 +80,27 @@ final class OpenEnvEpisode implements Episode {
 
     private Outcome send(ObjectNode action) {
         JsonNode response = session.request("step", action);
-        if (Rejection.isUnreportable(response) && failsAFieldValidator(action)) {
+        if (ValidationErrors.isUnreportable(response) && failsAFieldValidator(action)) {
             // The server has discarded the environment, so the episode cannot continue.
-            return new Outcome(Messages.rejected("the action is invalid").observations(), Map.of(), true, false);
+            return new Outcome(OpenEnvMessages.rejected("the action is invalid").observations(), Map.of(), true, false);
         }
-        Rejection rejection = Rejection.of(response);
+        ValidationErrors rejection = ValidationErrors.of(response);
         return isOf(action, rejection) ? messages.outcome(rejection) : messages.outcome(response);
     }
 
     /** A validator may have changed the value that an error quotes. The server then validates the action once more. */
-    private boolean isOf(ObjectNode action, Rejection rejection) {
+    private boolean isOf(ObjectNode action, ValidationErrors rejection) {
         return rejection.quotes(action)
                 || (!rejection.errors().isEmpty()
-                        && Rejection.of(session.request("step", Rejection.unrunnable(action)))
+                        && ValidationErrors.of(session.request("step", ValidationErrors.unrunnable(action)))
                                 .goesBeyondMetadata());
     }
 
     /** Validates the action in a new session. If the server fails again, the environment was not the cause. */
     private boolean failsAFieldValidator(ObjectNode action) {
         session.close();
-        try (Session probe = messages.settings().admitted()) {
-            return Rejection.isUnreportable(probe.request("step", Rejection.unrunnable(action)));
+        try (OpenEnvSession probe = messages.settings().admitted()) {
+            return ValidationErrors.isUnreportable(probe.request("step", ValidationErrors.unrunnable(action)));
         }
     }
 

@@ -22,19 +22,19 @@ import org.waggle.remote.ToolContent;
 final class ServerTools extends ToolEpisode {
     private static final Set<String> SERVER_FAILURES = Set.of("timeout", "transport_error");
 
-    private final Messages messages;
-    private final Session session;
+    private final OpenEnvMessages messages;
+    private final OpenEnvSession session;
     private final Map<String, Double> turnRewards = new TreeMap<>();
     private boolean done;
 
-    ServerTools(Chat opening, Messages messages, Session session) {
+    ServerTools(Chat opening, OpenEnvMessages messages, OpenEnvSession session) {
         super(opening);
         this.messages = messages;
         this.session = session;
     }
 
     /** Returns the schemas of the tools that steps can call; empty for any other environment. Changes no state. */
-    static List<String> schemas(Session session) {
+    static List<String> schemas(OpenEnvSession session) {
         ObjectNode request = object().put("jsonrpc", "2.0").put("id", 1).put("method", "tools/list");
         List<String> schemas = Json.elements(session.request("mcp", request).at("/data/result/tools"))
                 .map(ServerTools::schema)
@@ -49,8 +49,8 @@ final class ServerTools extends ToolEpisode {
     }
 
     /** A server may have tools, and yet accept only actions of its own type. It then finds other faults in a call. */
-    private static boolean takesCalls(Session session) {
-        Rejection rejection = Rejection.of(session.request("step", object().put("type", "call_tool")));
+    private static boolean takesCalls(OpenEnvSession session) {
+        ValidationErrors rejection = ValidationErrors.of(session.request("step", object().put("type", "call_tool")));
         return !rejection.errors().isEmpty() && rejection.concernsOnly("tool_name");
     }
 

@@ -20,7 +20,7 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.gradient.Replies;
+import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.gradient.SequenceValues;
 import org.waggle.executor.objective.Logistic;
 import org.waggle.executor.policy.ModelSpec;
@@ -64,7 +64,7 @@ public record ValueReward(
     }
 
     private Scores score(OpenPolicy open, Group group) {
-        Replies replies = new Replies(open.prompts());
+        CompletionEncoder replies = new CompletionEncoder(open.prompts());
         int[] ending = replies.reply(group.problem(), "").tokens();
         List<int[]> texts = group.completions().stream()
                 .map(each -> tokens(

@@ -59,7 +59,7 @@ public final class ColumnOrders {
 
     private static List<List<Object>> withSortedCells(List<List<Object>> table) {
         return table.stream()
-                .map(row -> row.stream().sorted(Values::compare).toList())
+                .map(row -> row.stream().sorted(CellValues::compare).toList())
                 .toList();
     }
 }

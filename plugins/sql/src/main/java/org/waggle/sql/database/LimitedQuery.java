@@ -98,7 +98,7 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
             List<Object> row = new ArrayList<>(columns);
             for (int i = 1; i <= columns; i++) {
                 row.add(cell(cursor, i));
-                bytes += Values.size(row.get(i - 1));
+                bytes += CellValues.size(row.get(i - 1));
                 if (bytes > MAX_RESULT_BYTES) {
                     throw QueryException.tooLarge();
                 }
@@ -110,7 +110,7 @@ record LimitedQuery(Connection connection, SqlLimits limits) {
 
     private static @Nullable Object cell(ResultSet cursor, int column) throws SQLException, QueryException {
         try {
-            return Values.ofJdbc(cursor.getObject(column));
+            return CellValues.ofJdbc(cursor.getObject(column));
         } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
             // Such as TIME '24:00:00', which Java lacks.
             throw new QueryException("column %s has an unsupported value: %s".formatted(column, e.getMessage()));

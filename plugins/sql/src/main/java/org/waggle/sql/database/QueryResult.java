@@ -7,16 +7,16 @@ import java.util.Objects;
 /**
  * The result of a query.
  *
- * @param rows of {@link Values}, with null for NULL
+ * @param rows of {@link CellValues}, with null for NULL
  * @param isOrdered whether the query has an outermost ORDER BY
  */
 public record QueryResult(List<String> columns, List<List<Object>> rows, boolean isOrdered) {
     /** Returns a header and the first rows. Unordered rows are sorted, so that no query plan changes the text. */
     public String text(int maxRows) {
         List<String> lines = new ArrayList<>(List.of(String.join(" | ", columns)));
-        (isOrdered ? rows.stream() : rows.stream().sorted(Values::compare))
+        (isOrdered ? rows.stream() : rows.stream().sorted(CellValues::compare))
                 .limit(maxRows)
-                .forEach(row -> lines.add(Values.line(row)));
+                .forEach(row -> lines.add(CellValues.line(row)));
         if (rows.isEmpty()) {
             lines.add("(no rows)");
         } else if (rows.size() > maxRows) {

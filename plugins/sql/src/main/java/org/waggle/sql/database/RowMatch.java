@@ -21,8 +21,9 @@ public record RowMatch(double tolerance) {
             return "%s rows instead of %s"
                     .formatted(rows.size(), expected.rows().size());
         }
-        List<List<Object>> actual =
-                rows.stream().map(row -> row.stream().map(Values::of).toList()).toList();
+        List<List<Object>> actual = rows.stream()
+                .map(row -> row.stream().map(CellValues::of).toList())
+                .toList();
         String unordered = asMultisets(expected.rows(), actual);
         return unordered.isEmpty() && expected.isOrdered() && !matches(expected.rows(), actual)
                 ? "the same rows in another order"
@@ -38,7 +39,7 @@ public record RowMatch(double tolerance) {
     private String asMultisets(List<List<Object>> expected, List<List<Object>> actual) {
         List<List<Object>> unmatched = descending(actual);
         List<List<Object>> wanted = new ArrayList<>(expected);
-        wanted.sort(Values::compare);
+        wanted.sort(CellValues::compare);
         for (List<Object> row : wanted) {
             int found = unmatched.size() - 1;
             while (found >= 0 && !matches(row, unmatched.get(found))) {
@@ -46,7 +47,7 @@ public record RowMatch(double tolerance) {
             }
             if (found < 0) {
                 return "the row '%.100s' instead of '%.100s'"
-                        .formatted(Values.line(unmatched.get(unmatched.size() - 1)), Values.line(row));
+                        .formatted(CellValues.line(unmatched.get(unmatched.size() - 1)), CellValues.line(row));
             }
             unmatched.remove(found);
         }
@@ -55,7 +56,7 @@ public record RowMatch(double tolerance) {
 
     private static List<List<Object>> descending(List<List<Object>> rows) {
         List<List<Object>> sorted = new ArrayList<>(rows);
-        sorted.sort(Collections.reverseOrder(Values::compare));
+        sorted.sort(Collections.reverseOrder(CellValues::compare));
         return sorted;
     }
 
@@ -68,8 +69,8 @@ public record RowMatch(double tolerance) {
             double scale = Math.max(1, Math.max(Math.abs(x.doubleValue()), Math.abs(y.doubleValue())));
             return Math.abs(x.doubleValue() - y.doubleValue())
                             <= Math.max(tolerance, isNarrow ? FLOAT_ERROR : 0) * scale
-                    || Values.compare(a, b) == 0;
+                    || CellValues.compare(a, b) == 0;
         }
-        return Values.compare(a, b) == 0;
+        return CellValues.compare(a, b) == 0;
     }
 }

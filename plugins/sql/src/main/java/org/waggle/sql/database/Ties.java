@@ -85,7 +85,7 @@ public final class Ties {
     /** If the runs were cut within a group, each has returned some of its rows. */
     private static List<Span> groups(List<List<Object>> ascending, List<List<Object>> descending, boolean areCut) {
         List<Span> groups = new ArrayList<>();
-        Map<List<Object>, Integer> surplus = new TreeMap<>(Values::compare);
+        Map<List<Object>, Integer> surplus = new TreeMap<>(CellValues::compare);
         int start = 0;
         for (int i = 0; i < ascending.size(); i++) {
             count(surplus, ascending.get(i), -1);

@@ -8,7 +8,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 
 /**
  * The task of locating a labelled box on a character grid. The answer {@code 3,4,9,6} spans columns 3 to 9 and rows 4
@@ -46,7 +46,7 @@ public record ScreenBoxes(
 
         @Default("0.1") @Doc("Fraction of screens to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     /** Validates the settings. */
     public ScreenBoxes {
         Check.that(size >= 2 && size <= 99, "size", size, "must be from 2 to 99");
@@ -58,7 +58,7 @@ public record ScreenBoxes(
                 maxSide,
                 "must be >= min-side, and %d such boxes cover at most half of the screen".formatted(boxes));
         PromptTemplate.check(prompt, "screen", "label");
-        DrawnTask.check(heldOut, heldOutShare, demonstrationNoise);
+        SampledTask.check(heldOut, heldOutShare, demonstrationNoise);
     }
 
     @Override

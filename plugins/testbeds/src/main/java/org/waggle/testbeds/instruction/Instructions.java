@@ -13,7 +13,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 import org.waggle.testbeds.instruction.Constraint.Kind;
 
 /**
@@ -45,7 +45,7 @@ public record Instructions(
 
         @Default("0.1") @Doc("Fraction of constraint lists to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     private static final int SHORTEST = 3;
 
     /** Validates the settings. */
@@ -61,7 +61,7 @@ public record Instructions(
                 "must have at least 2 letters, without duplicates");
         Check.that(maxLength >= SHORTEST && maxLength <= 99, "max-length", maxLength, "must be from 3 to 99");
         PromptTemplate.check(prompt, "constraints");
-        DrawnTask.check(heldOut, heldOutShare, demonstrationNoise);
+        SampledTask.check(heldOut, heldOutShare, demonstrationNoise);
     }
 
     @Override

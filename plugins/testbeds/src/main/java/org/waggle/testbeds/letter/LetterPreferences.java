@@ -13,7 +13,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 
 /**
  * A synthetic preference task in which each prompt letter and its successor form a target bigram: {@code cfk=} rewards
@@ -41,7 +41,7 @@ public record LetterPreferences(
 
         @Default("0.1") @Doc("Fraction of letter sets to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     private static final int ALPHABET = 26;
     private static final int SHORTEST = 4;
     private static final int LONGEST = 16;
@@ -53,7 +53,7 @@ public record LetterPreferences(
         Check.that(letters >= 2 && letters <= 4, "letters", letters, "must be from 2 to 4");
         PromptTemplate.check(prompt, "letters");
         Check.that(labelNoise >= 0 && labelNoise <= 1, "label-noise", labelNoise, "must be in [0, 1]");
-        DrawnTask.check(heldOut, heldOutShare, 0);
+        SampledTask.check(heldOut, heldOutShare, 0);
     }
 
     @Override

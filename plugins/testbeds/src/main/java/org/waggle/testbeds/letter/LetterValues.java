@@ -12,7 +12,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 
 /**
  * Preferences between strings of six letters, each of which has a hidden value, as words have a sentiment. Letters
@@ -39,7 +39,7 @@ public record LetterValues(
 
         @Default("0.1") @Doc("Fraction of prompts to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     private static final int PROMPT_LETTERS = 3;
     private static final double[] FREQUENCIES = IntStream.rangeClosed(1, GoldValues.ALPHABET)
             .mapToDouble(rank -> 1.0 / rank)
@@ -49,7 +49,7 @@ public record LetterValues(
     public LetterValues {
         Check.that(labelNoise >= 0 && labelNoise <= 1, "label-noise", labelNoise, "must be in [0, 1]");
         Check.that(labelTemperature > 0, "label-temperature", labelTemperature, "must be > 0");
-        DrawnTask.check(heldOut, heldOutShare, 0);
+        SampledTask.check(heldOut, heldOutShare, 0);
     }
 
     @Override

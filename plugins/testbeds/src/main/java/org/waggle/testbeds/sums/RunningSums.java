@@ -16,7 +16,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 
 /**
  * Step-by-step addition of digits, one running total per line: {@code 3+4+8=} is answered by {@code 7} and {@code 15}.
@@ -43,7 +43,7 @@ public record RunningSums(
 
         @Default("0.1") @Doc("Fraction of sums to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     /** Per-step error probability in deliberately noisy completions. */
     private static final double WRONG_STEPS = 1 / 3.0;
 
@@ -53,7 +53,7 @@ public record RunningSums(
         PromptTemplate.check(prompt, "sum");
         Check.that(
                 largestMistake >= 1 && largestMistake <= 9, "largest-mistake", largestMistake, "must be from 1 to 9");
-        DrawnTask.check(heldOut, heldOutShare, demonstrationNoise);
+        SampledTask.check(heldOut, heldOutShare, demonstrationNoise);
     }
 
     @Override

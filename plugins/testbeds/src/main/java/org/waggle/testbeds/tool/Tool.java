@@ -45,7 +45,7 @@ record Tool(String name, String wording, List<Parameter> parameters) {
     }
 
     /** A natural-language request and its expected tool call. */
-    record Wanted(String words, ToolCall call) {
+    record Wanted(String words, SyntheticCall call) {
         /** Returns only the call. This string decides the split, so no call appears in both. */
         @Override
         public String toString() {
@@ -67,7 +67,7 @@ record Tool(String name, String wording, List<Parameter> parameters) {
             request = request.replace("{" + parameter.name() + "}", word);
             values.put(parameter.name(), parameter.value(word));
         }
-        return new Wanted(request, new ToolCall(name, values));
+        return new Wanted(request, new SyntheticCall(name, values));
     }
 
     /** Lists all tools with their parameters, one per line. */

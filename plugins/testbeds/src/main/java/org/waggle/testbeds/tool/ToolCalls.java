@@ -47,7 +47,7 @@ public record ToolCalls(
         @Default("false") @Doc("Whether the completion must start with a think block.")
         boolean think)
         implements Reward {
-    private static final List<String> TAGS = List.of(ToolCall.TAG, "response");
+    private static final List<String> TAGS = List.of(SyntheticCall.TAG, "response");
 
     /** Validates the format weights. */
     public ToolCalls {
@@ -74,7 +74,7 @@ public record ToolCalls(
         double share = context.between(firstFormShare, lastFormShare);
         Problem problem = group.problem();
         String answer = problem.answerFor("tool-calls");
-        List<ToolCall> right = right(problem, answer);
+        List<SyntheticCall> right = right(problem, answer);
         FormatTags form = new FormatTags(tags(answer, right));
         return Scores.of(group.completions().stream()
                 .mapToDouble(reply -> {
@@ -84,8 +84,8 @@ public record ToolCalls(
                 .toArray());
     }
 
-    private double credit(Completion reply, List<ToolCall> right) {
-        double credit = ToolCall.ofReply(reply.text())
+    private double credit(Completion reply, List<SyntheticCall> right) {
+        double credit = SyntheticCall.ofReply(reply.text())
                 .map(calls -> ToolCredit.of(calls, right))
                 .orElse(0.0);
         return partialCredit || credit == 1 ? credit : 0;
@@ -95,12 +95,12 @@ public record ToolCalls(
      * Returns the required tags in the ground truth's order. For an untagged ground truth, the tag depends on whether
      * it has calls.
      */
-    private List<String> tags(String answer, List<ToolCall> right) {
+    private List<String> tags(String answer, List<SyntheticCall> right) {
         List<String> tags = new ArrayList<>(TAGS);
         tags.removeIf(tag -> !answer.contains("<" + tag + ">"));
         tags.sort(Comparator.comparingInt(tag -> answer.indexOf("<" + tag + ">")));
         if (tags.isEmpty()) {
-            tags.add(right.isEmpty() ? "response" : ToolCall.TAG);
+            tags.add(right.isEmpty() ? "response" : SyntheticCall.TAG);
         }
         if (think) {
             tags.add(0, "think");
@@ -108,12 +108,12 @@ public record ToolCalls(
         return tags;
     }
 
-    private static List<ToolCall> right(Problem problem, String answer) {
+    private static List<SyntheticCall> right(Problem problem, String answer) {
         boolean isTagged = TAGS.stream().anyMatch(tag -> answer.contains("<" + tag + ">"));
-        if (isTagged && !answer.contains("<" + ToolCall.TAG + ">")) {
+        if (isTagged && !answer.contains("<" + SyntheticCall.TAG + ">")) {
             return List.of();
         }
-        Optional<List<ToolCall>> calls = isTagged ? ToolCall.ofReply(answer) : ToolCall.of(answer);
+        Optional<List<SyntheticCall>> calls = isTagged ? SyntheticCall.ofReply(answer) : SyntheticCall.of(answer);
         return calls.orElseThrow(() -> RunException.input(
                 "Invalid answer: '%s' of problem %s (must have calls such as {\"name\": \"timer\", \"parameters\": {\"minutes\": 5}}, between <tool_call> and </tool_call> or alone)",
                 answer, problem.id()));

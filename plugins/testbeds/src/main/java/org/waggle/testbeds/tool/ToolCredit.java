@@ -20,13 +20,13 @@ final class ToolCredit {
     private ToolCredit() {}
 
     /** Returns the fraction of the maximum credit, in [0, 1]; 1 only for exactly the expected calls, in any order. */
-    static double of(List<ToolCall> calls, List<ToolCall> right) {
+    static double of(List<SyntheticCall> calls, List<SyntheticCall> right) {
         double earned = jaccard(names(calls), names(right));
         double most = 1;
-        List<ToolCall> free = new ArrayList<>(calls);
-        for (ToolCall wanted : right) {
+        List<SyntheticCall> free = new ArrayList<>(calls);
+        for (SyntheticCall wanted : right) {
             most += 1 + wanted.parameters().size();
-            Optional<ToolCall> best = free.stream()
+            Optional<SyntheticCall> best = free.stream()
                     .filter(call -> call.name().equals(wanted.name()))
                     .max(Comparator.comparingDouble(call -> match(call, wanted)));
             if (best.isPresent()) {
@@ -37,11 +37,11 @@ final class ToolCredit {
         return earned / most;
     }
 
-    private static List<String> names(List<ToolCall> calls) {
-        return calls.stream().map(ToolCall::name).toList();
+    private static List<String> names(List<SyntheticCall> calls) {
+        return calls.stream().map(SyntheticCall::name).toList();
     }
 
-    private static double match(ToolCall call, ToolCall wanted) {
+    private static double match(SyntheticCall call, SyntheticCall wanted) {
         Map<String, JsonNode> values = call.parameters();
         long equal = wanted.parameters().entrySet().stream()
                 .filter(value -> values.containsKey(value.getKey())

@@ -12,7 +12,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.failure.Check;
 import org.waggle.executor.task.PromptTemplate;
-import org.waggle.testbeds.DrawnTask;
+import org.waggle.testbeds.SampledTask;
 import org.waggle.testbeds.tool.Tool.Wanted;
 
 /**
@@ -37,12 +37,12 @@ public record ToolRequests(
 
         @Default("0.1") @Doc("Fraction of calls to hold out, in (0, 0.5].")
         double heldOutShare)
-        implements DrawnTask {
+        implements SampledTask {
     /** Validates the settings. */
     public ToolRequests {
         Check.that(calls >= 1 && calls <= 8, "calls", calls, "must be from 1 to 8");
         PromptTemplate.check(prompt, "request");
-        DrawnTask.check(heldOut, heldOutShare, demonstrationNoise);
+        SampledTask.check(heldOut, heldOutShare, demonstrationNoise);
     }
 
     @Override
@@ -61,7 +61,7 @@ public record ToolRequests(
         return new Problem(
                 request,
                 new PromptTemplate(prompt).filled(Map.of("tools", Tool.list(), "request", request)),
-                "<%1$s>%2$s</%1$s>".formatted(ToolCall.TAG, answer),
+                "<%1$s>%2$s</%1$s>".formatted(SyntheticCall.TAG, answer),
                 Map.of());
     }
 }

@@ -31,10 +31,10 @@ public record Mlflow(
     /** Validates the URI. */
     public Mlflow {
         Check.that(
-                uri.isEmpty() || uri.equals(Address.DATABRICKS) || Address.isOne(uri),
+                uri.isEmpty() || uri.equals(ServerUrl.DATABRICKS) || ServerUrl.isOne(uri),
                 "uri",
                 Secrets.redactUrl(uri),
-                Address.RULE);
+                ServerUrl.RULE);
     }
 
     @Override
@@ -50,7 +50,7 @@ public record Mlflow(
 
     TrackingSession open(TrackedRun run, MlflowEnvironment environment) {
         Server server = environment.server(this);
-        return new Session(
+        return new MlflowSession(
                 this, server, ServerRun.opened(server, environment.target(this, run.recipe()), run), run.files());
     }
 }

@@ -68,9 +68,9 @@ record MlflowEnvironment(Map<String, String> variables) {
     private String address(Mlflow settings) {
         boolean isDatabricks = isDatabricks(settings);
         String uri = isDatabricks ? databricks(HOST).replaceFirst("^(?!\\w+://)", "https://") : uri(settings);
-        if (!Address.isOne(uri)) {
+        if (!ServerUrl.isOne(uri)) {
             throw RunException.input(
-                    "Invalid %s: %s (%s)", isDatabricks ? HOST : URI, Secrets.redactUrl(uri), Address.RULE);
+                    "Invalid %s: %s (%s)", isDatabricks ? HOST : URI, Secrets.redactUrl(uri), ServerUrl.RULE);
         }
         return uri.replaceFirst("/+$", "");
     }
@@ -86,7 +86,7 @@ record MlflowEnvironment(Map<String, String> variables) {
     }
 
     private boolean isDatabricks(Mlflow settings) {
-        return uri(settings).equals(Address.DATABRICKS);
+        return uri(settings).equals(ServerUrl.DATABRICKS);
     }
 
     private String databricks(String name) {

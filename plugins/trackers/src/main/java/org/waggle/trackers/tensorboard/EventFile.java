@@ -75,7 +75,7 @@ final class EventFile implements TrackingSession {
     }
 
     private void write(List<Message> events) {
-        Records records = new Records(out);
+        TfRecords records = new TfRecords(out);
         try {
             for (Message event : events) {
                 records.write(event.toBytes());

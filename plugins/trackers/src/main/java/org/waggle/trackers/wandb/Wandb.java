@@ -43,7 +43,7 @@ public record Wandb(
     public TrackingSession open(TrackedRun run) {
         Client client = Client.start();
         try {
-            return new Session(this, run, client);
+            return new WandbSession(this, run, client);
         } catch (RuntimeException e) {
             client.close();
             throw e;

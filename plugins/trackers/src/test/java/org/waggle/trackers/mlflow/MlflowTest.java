@@ -175,7 +175,7 @@ class MlflowTest {
         assertThatThrownBy(() -> new MlflowEnvironment(Map.of("MLFLOW_TRACKING_URI", "sqlite:///m.db"))
                         .server(new Mlflow("", "", true, true))
                         .address())
-                .hasMessage("Invalid MLFLOW_TRACKING_URI: sqlite:///m.db (" + Address.RULE + ")");
+                .hasMessage("Invalid MLFLOW_TRACKING_URI: sqlite:///m.db (" + ServerUrl.RULE + ")");
     }
 
     @ParameterizedTest
@@ -277,6 +277,6 @@ class MlflowTest {
     })
     void anAddressThatIsNoneIsRefusedAndNoPasswordIsShown(String uri, String shown) {
         assertThatThrownBy(() -> new Mlflow(uri, "", true, true))
-                .hasMessage("Invalid uri: %s (%s)", shown, Address.RULE);
+                .hasMessage("Invalid uri: %s (%s)", shown, ServerUrl.RULE);
     }
 }

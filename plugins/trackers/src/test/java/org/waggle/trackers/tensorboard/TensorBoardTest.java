@@ -32,7 +32,7 @@ class TensorBoardTest {
     void recordsAreFramedAsTensorBoardsOwnWriterDoes() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new Records(out).write(new byte[] {'w', 'a', 'g', 'g', 'l', 'e'});
+        new TfRecords(out).write(new byte[] {'w', 'a', 'g', 'g', 'l', 'e'});
 
         assertThat(HexFormat.of().formatHex(out.toByteArray()))
                 .isEqualTo("06000000000000007369d537776167676c65f966ece4");

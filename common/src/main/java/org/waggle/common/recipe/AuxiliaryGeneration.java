@@ -1,0 +1,58 @@
+package org.waggle.common.recipe;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.waggle.common.spi.GeneratingReward;
+import org.waggle.common.spi.Resource;
+import org.waggle.common.spi.Resources;
+
+/**
+ * Where a run generates besides its rollouts. An offloaded base would be uploaded again for every token, so with
+ * {@code engine.offload: base} nothing decodes on the executors.
+ */
+public record AuxiliaryGeneration(Recipe recipe) {
+    /** Returns whether evaluators and previews sample from the vLLM servers. */
+    public boolean evaluatesOnServers() {
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && (offloadsBase() || !samples(recipe.phases()));
+    }
+
+    /** Returns whether evaluators and previews decode on the executors. */
+    public boolean evaluatesOnExecutors() {
+        return !offloadsBase() && !evaluatesOnServers();
+    }
+
+    /** Returns whether a phase, or its evaluation, samples from the recipe's source of rollouts. */
+    boolean usesRollouts(PhaseRecipe phase) {
+        return phase.sampling().isPresent()
+                || (!evaluatesOnExecutors()
+                        && !recipe.evaluators().isEmpty()
+                        && phase.objective().trainsWriter());
+    }
+
+    /** Returns one sentence for each thing that would decode on the executors beside an offloaded base. */
+    List<String> contradictions() {
+        List<String> found = new ArrayList<>();
+        if (!offloadsBase()) {
+            return found;
+        }
+        if (!evaluatesOnServers() && recipe.phases().stream().anyMatch(this::usesRollouts)) {
+            found.add(
+                    "Invalid rollouts: local (a base in host memory, engine.offload: base, cannot generate: set rollouts: {type: vllm, urls: [URL]}%s)"
+                            .formatted(samples(recipe.phases()) ? "" : ", or evaluators: {}"));
+        }
+        Resources.of(recipe, Resource.Kind.MODEL).stream()
+                .filter(model -> model.owner() instanceof GeneratingReward reward && reward.generatesLocally())
+                .forEach(model -> found.add(
+                        "Invalid %s: %s (executors do not generate with engine.offload: base: serve the judge, and set its server key)"
+                                .formatted(model.key(), model.value())));
+        return found;
+    }
+
+    private boolean offloadsBase() {
+        return recipe.engine().offload() == Offload.BASE;
+    }
+
+    private static boolean samples(List<PhaseRecipe> phases) {
+        return phases.stream().anyMatch(phase -> phase.sampling().isPresent());
+    }
+}

@@ -1,0 +1,134 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.waggle.common.storage.Json;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** Separates the prompt of one row from its completions. Both are lists of messages; plain text is a single message. */
+final class RowExample {
+    private final RoleValues row;
+    private final Completions completions;
+    private List<JsonNode> prompt = List.of();
+    private boolean isConversation;
+    private boolean isContinuation;
+
+    RowExample(RoleValues row) throws BadRow {
+        this.row = row;
+        this.completions = new Completions(row);
+    }
+
+    List<JsonNode> prompt() {
+        return prompt;
+    }
+
+    boolean isConversation() {
+        return isConversation;
+    }
+
+    /** Whether the completions continue the prompt in mid-sentence, so that no template may come between them. */
+    boolean isContinuation() {
+        return isContinuation;
+    }
+
+    /** Reads a text prompt. Completions that repeat it may bring earlier turns, which are kept. */
+    void readText(boolean hasTemplate, boolean mayBeBlank) throws BadRow {
+        String column = row.column(RowTask.PROMPT);
+        if (RowValues.present(row.json(), column).path(0).has(RowMessages.ROLE)) {
+            throw new BadRow("column '%s' is a conversation (must be named by columns.messages)", column);
+        }
+        boolean isBlank = RowValues.isEmpty(row.value(RowTask.PROMPT))
+                && (mayBeBlank || !row.text(RowTask.INPUT).isEmpty());
+        String written = isBlank ? "" : RowValues.text(row.json(), column);
+        String text = row.extracted(RowTask.PROMPT, written);
+        prompt = List.of(RowMessages.message(RowMessages.USER, text));
+        List<JsonNode> repeated = completions.removePrompt(written);
+        List<JsonNode> turns =
+                hasTemplate && row.has(RowTask.CHOSEN) && !row.has(RowTask.CHAT) ? HhRlhf.turns(text) : List.of();
+        if (repeated.size() > 1
+                || (hasTemplate
+                        && !repeated.isEmpty()
+                        && !RowMessages.lastText(repeated).equals(written.strip()))) {
+            setConversation(repeated);
+        } else if (!turns.isEmpty() && RowMessages.lastText(turns).isEmpty()) {
+            setConversation(turns.subList(0, turns.size() - 1));
+            completions.strip();
+        }
+    }
+
+    /**
+     * Reads a conversation; a final assistant turn is its completion.
+     *
+     * @param needsCompletion whether to cut off turns after the last assistant turn, which have no loss
+     */
+    void readConversation(boolean needsCompletion) throws BadRow {
+        List<JsonNode> messages = Json.elements(RowMessages.of(row.json(), row.column(RowTask.MESSAGES)))
+                .toList();
+        boolean standsAlone = !row.has(RowTask.COMPLETION) && !row.has(RowTask.CHOSEN);
+        int last = RowMessages.lastIndexOf(messages, RowMessages.ASSISTANT);
+        boolean endsInCompletion = last == messages.size() - 1 || (standsAlone && needsCompletion && last > 0);
+        if (endsInCompletion && last == 0) {
+            throw new BadRow("the conversation has only an assistant message");
+        }
+        List<JsonNode> own = endsInCompletion ? messages.subList(0, last) : messages;
+        List<JsonNode> repeated = completions.removePrompt(RowMessages.lastText(own));
+        if (endsInCompletion) {
+            if (!standsAlone && !completions.contain(messages.get(last)) && !RowMessages.endsWith(repeated, own)) {
+                throw new BadRow(
+                        "the conversation ends with the assistant (must end before the completion in another column)");
+            }
+            completions.skipIfEmptyPair();
+            completions.addFinalTurn(messages.get(last));
+        }
+        setConversation(merged(own, repeated));
+    }
+
+    /** Reads a conversation whose final assistant message the completion continues. */
+    void readPrefilled() throws BadRow {
+        setConversation(Json.elements(RowMessages.of(row.json(), row.column(RowTask.MESSAGES)))
+                .toList());
+    }
+
+    private static List<JsonNode> merged(List<JsonNode> own, List<JsonNode> repeated) throws BadRow {
+        if (RowMessages.endsWith(own, repeated)) {
+            return own;
+        }
+        List<JsonNode> missing = own.stream()
+                .filter(message -> repeated.stream().noneMatch(other -> RowMessages.areEqual(message, other)))
+                .toList();
+        if (!missing.stream().allMatch(message -> RowMessages.is(message, RowMessages.SYSTEM))) {
+            throw new BadRow("the completions start with a different conversation than the prompt");
+        }
+        return Stream.concat(missing.stream(), repeated.stream()).toList();
+    }
+
+    /** Reads a pair whose prompt is what both completions start with. */
+    void readImplicit(boolean hasTemplate) throws BadRow {
+        if (ImplicitPrompt.areTexts(row) && !(hasTemplate && completions.parseTranscripts())) {
+            ImplicitPrompt shared =
+                    ImplicitPrompt.of(row.json(), row.column(RowTask.CHOSEN), row.column(RowTask.REJECTED));
+            prompt = List.of(RowMessages.message(RowMessages.USER, shared.text()));
+            completions.setPair(shared.chosen(), shared.rejected());
+            isContinuation = true;
+            return;
+        }
+        setConversation(completions.removeSharedPrompt());
+    }
+
+    private void setConversation(List<JsonNode> messages) {
+        prompt = messages;
+        isConversation = true;
+    }
+
+    void storeCompletions(Map<String, String> extra) throws BadRow {
+        completions.store(extra);
+        if (isContinuation) {
+            extra.put(ReservedExtra.TRAINED, ReservedExtra.CONTINUATION);
+        }
+    }
+}

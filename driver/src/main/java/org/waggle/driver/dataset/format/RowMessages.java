@@ -1,0 +1,155 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Chat;
+import org.waggle.common.storage.Json;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.task.RowTask;
+
+/** Reads and compares chat messages. */
+public final class RowMessages {
+    static final String ROLE = "role";
+    static final String CONTENT = "content";
+    static final String SYSTEM = "system";
+    static final String USER = "user";
+    static final String ASSISTANT = "assistant";
+
+    private static final String CALLS = "tool_calls";
+
+    private RowMessages() {}
+
+    static ObjectNode message(String role, String content) {
+        return JsonNodeFactory.instance.objectNode().put(ROLE, role).put(CONTENT, content);
+    }
+
+    /** Returns a copy of the conversation in a column: at least one message, each with a role. */
+    public static ArrayNode of(JsonNode row, String column) throws BadRow {
+        ArrayNode messages = list(RowValues.present(row, column), column);
+        if (messages.isEmpty()) {
+            throw new BadRow("column '%s' is empty", column);
+        }
+        for (int i = 0; i < messages.size(); i++) {
+            messages.set(i, converted(messages.get(i), column));
+        }
+        return messages;
+    }
+
+    /** Converts a message of any known format to role and content; may modify its argument. */
+    static ObjectNode converted(JsonNode value, String column) throws BadRow {
+        if (!(value instanceof ObjectNode object)) {
+            throw new BadRow(
+                    "column '%s' has an item that is %s (must be a message with role and content)",
+                    column, RowValues.kind(value));
+        }
+        ObjectNode message = ShareGpt.converted(object, column);
+        if (!message.path(ROLE).isTextual()) {
+            throw new BadRow(
+                    "column '%s' has a message without role (it has: %s)",
+                    column, String.join(", ", RowValues.names(message)));
+        }
+        OpenAiChat.convert(message, column);
+        readCalls(message, column);
+        return message;
+    }
+
+    /** Tables often store calls as JSON text, since their arguments differ in type, and blank text for no call. */
+    private static void readCalls(ObjectNode message, String column) throws BadRow {
+        JsonNode calls = RowValues.parsed(message.path(CALLS));
+        if (calls.isArray()) {
+            message.set(CALLS, list(calls, column));
+        } else if (calls.isObject() && !calls.isEmpty()) {
+            message.putArray(CALLS).add(calls);
+        } else if (calls.isObject()
+                || (calls.isTextual() && calls.asText().strip().matches("|null"))) {
+            message.remove(CALLS);
+        }
+    }
+
+    /** Returns a copy of a list. The list, or each of its items, may be JSON text. */
+    static ArrayNode list(JsonNode value, String column) throws BadRow {
+        JsonNode list = RowValues.parsed(value);
+        if (list instanceof ArrayNode array) {
+            return array.arrayNode()
+                    .addAll(Json.elements(array.deepCopy())
+                            .map(RowValues::parsed)
+                            .toList());
+        }
+        if (list.asText().startsWith("[{")) {
+            throw new BadRow(
+                    "column '%s' is text that starts like a list but is not valid JSON (save nested data as JSONL or Parquet)",
+                    column);
+        }
+        throw new BadRow("column '%s' is %s (must be a list)", column, RowValues.kind(list));
+    }
+
+    /** Whether a value is a list of messages, also as JSON text. */
+    public static boolean isConversation(JsonNode value) {
+        JsonNode first = RowValues.parsed(value).path(0);
+        return (first.has(ROLE) && first.has(CONTENT)) || (first.has("from") && first.has("value"));
+    }
+
+    /** Returns the last user message, which stands for the conversation where a single text is needed. */
+    static String question(ArrayNode messages) throws BadRow {
+        int last = lastIndexOf(Json.elements(messages).toList(), USER);
+        if (last < 0) {
+            throw new BadRow("the conversation has no user message");
+        }
+        return RowValues.any(messages.get(last), CONTENT);
+    }
+
+    /** Returns the texts of a conversation's messages. */
+    public static List<String> contents(Chat chat) {
+        return messages(chat).findValuesAsText(CONTENT);
+    }
+
+    /** Whether a conversation has an assistant turn. */
+    public static boolean hasAssistantTurn(Chat chat) {
+        return Json.elements(messages(chat)).anyMatch(message -> is(message, ASSISTANT));
+    }
+
+    private static JsonNode messages(Chat chat) {
+        return RowValues.parsed(JsonNodeFactory.instance.textNode(chat.json())).path(RowTask.MESSAGES);
+    }
+
+    static boolean is(JsonNode message, String role) {
+        return message.path(ROLE).asText().equals(role);
+    }
+
+    /** Returns the index of the last message with a role, or -1. */
+    static int lastIndexOf(List<JsonNode> messages, String role) {
+        return IntStream.range(0, messages.size())
+                .filter(i -> is(messages.get(i), role))
+                .max()
+                .orElse(-1);
+    }
+
+    /** Returns the stripped content of the last message. */
+    static String lastText(List<JsonNode> messages) {
+        return messages.get(messages.size() - 1).path(CONTENT).asText("").strip();
+    }
+
+    static boolean endsWith(List<JsonNode> messages, List<JsonNode> end) {
+        int offset = messages.size() - end.size();
+        return offset >= 0
+                && IntStream.range(0, end.size()).allMatch(i -> areEqual(messages.get(offset + i), end.get(i)));
+    }
+
+    /** Compares two messages, ignoring the nulls that Arrow fills in for missing keys. */
+    static boolean areEqual(JsonNode one, JsonNode other) {
+        return fields(one).equals(fields(other));
+    }
+
+    private static Map<String, JsonNode> fields(JsonNode message) {
+        return message.properties().stream()
+                .filter(field -> !field.getValue().isNull())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+}

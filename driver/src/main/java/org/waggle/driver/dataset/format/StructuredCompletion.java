@@ -1,0 +1,67 @@
+package org.waggle.driver.dataset.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** Keeps what a completion has beside its text: reasoning, tool calls, a weight, or several turns. */
+final class StructuredCompletion {
+    private static final String WEIGHT = "weight";
+    private static final Set<String> TEXT = Set.of(RowMessages.ROLE, RowMessages.CONTENT);
+    private static final Set<String> OUTPUTS =
+            Set.of("reasoning_content", "thinking", "reasoning", "tool_calls", "function_call");
+    private static final Map<String, String> KEYS = Map.of(
+            RowTask.COMPLETION,
+            ReservedExtra.REPLY,
+            RowTask.CHOSEN,
+            ReservedExtra.CHOSEN,
+            RowTask.REJECTED,
+            ReservedExtra.REJECTED);
+
+    private StructuredCompletion() {}
+
+    static boolean hasMoreThanText(JsonNode message) {
+        return OUTPUTS.stream().anyMatch(key -> !RowValues.isEmpty(message.path(key)));
+    }
+
+    static boolean isEmpty(List<JsonNode> messages) {
+        return RowMessages.lastText(messages).isEmpty() && !hasMoreThanText(messages.get(messages.size() - 1));
+    }
+
+    /** Returns the text of the last message, which may be empty only beside reasoning or tool calls. */
+    static String text(List<JsonNode> messages, String column) throws BadRow {
+        JsonNode content = messages.get(messages.size() - 1).path(RowMessages.CONTENT);
+        if (isEmpty(messages) || !(content.isTextual() || RowValues.isEmpty(content))) {
+            throw new BadRow(
+                    "column '%s' ends with a message whose content is %s (must be text)",
+                    column, content.isTextual() ? "empty" : RowValues.kind(content));
+        }
+        return RowValues.isEmpty(content) ? "" : content.asText();
+    }
+
+    /** Stores the messages of a completion if its text alone would lose something. */
+    static void keep(String role, List<JsonNode> messages, Map<String, String> extra) {
+        JsonNode first = messages.get(0);
+        if (messages.size() > 1) {
+            extra.put(
+                    KEYS.get(role),
+                    JsonNodeFactory.instance.arrayNode().addAll(messages).toString());
+        } else if (hasMoreThanText(first) || first.hasNonNull(WEIGHT)) {
+            ObjectNode kept = JsonNodeFactory.instance.objectNode();
+            first.properties().stream()
+                    .filter(field -> TEXT.contains(field.getKey())
+                            || ((OUTPUTS.contains(field.getKey())
+                                            || field.getKey().equals(WEIGHT))
+                                    && !RowValues.isEmpty(field.getValue())))
+                    .forEach(field -> kept.set(field.getKey(), field.getValue()));
+            extra.put(KEYS.get(role), kept.toString());
+        }
+    }
+}

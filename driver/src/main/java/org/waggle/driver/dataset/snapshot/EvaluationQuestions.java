@@ -1,0 +1,68 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.ValidatedRows;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+
+/** Collects evaluation questions from outside a snapshot, which its training rows must not leak. */
+record EvaluationQuestions(Snapshot snapshot) {
+    private static final Seed ANY = new Seed(0);
+
+    /**
+     * Returns the benchmark questions and, if a phase has its own dataset, the questions of the run's evaluators.
+     *
+     * @param benchmarks path of the benchmark files; empty for none
+     */
+    Dataset<Row> rows(String benchmarks) {
+        Task measured = snapshot.needs().measured();
+        Dataset<Row> rows = measured == null || DerivedTask.source(measured) instanceof RowTask
+                ? snapshot.session().createDataset(List.of(), Encoders.row(ValidatedRows.SCHEMA))
+                : heldOut(measured);
+        return benchmarks.isBlank() ? rows : rows.union(files(benchmarks));
+    }
+
+    private Dataset<Row> heldOut(Task task) {
+        MapFunction<Long, Row> question =
+                index -> ValidatedRows.problem(task.problem(ANY, Split.HELD_OUT, index), true, 1);
+        return snapshot.session().range(task.size(Split.HELD_OUT)).map(question, Encoders.row(ValidatedRows.SCHEMA));
+    }
+
+    private Dataset<Row> files(String path) {
+        FileSchemaInference look = new FileSchemaInference(snapshot.storage(), path);
+        DataFormat format = look.format();
+        RowTask settings = new org.waggle.executor.task.Dataset(
+                path,
+                format,
+                questionOnly(look.columns(format)),
+                Map.of(),
+                new HeldOut.Share(0),
+                Integer.MAX_VALUE,
+                snapshot.settings().tooLong(),
+                snapshot.settings().invalid());
+        Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);
+        return questions.examined(new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
+    }
+
+    /** A training row that quotes a question leaks it, with or without the benchmark's passage and choices. */
+    private static Map<String, String> questionOnly(Map<String, String> columns) {
+        Map<String, String> kept = new TreeMap<>(columns);
+        kept.keySet().removeIf(role -> RowTask.isPromptPart(role) && !role.equals(RowTask.INPUT));
+        return kept;
+    }
+}

@@ -1,0 +1,51 @@
+package org.waggle.driver.dataset.snapshot;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Split;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.validation.ExtraText;
+import org.waggle.driver.dataset.validation.ValidatedRows;
+
+/**
+ * Reads an earlier run's held-out problems as {@code ValidatedRows} rows.
+ *
+ * @param buckets the number of buckets in the new snapshot
+ */
+record PreviousHeldOut(int buckets) implements MapFunction<Row, Row> {
+    /** Returns the held-out files of the snapshot in a folder, if any. */
+    static List<String> files(Storage storage, Path folder) {
+        return SnapshotManifest.read(storage, folder).stream()
+                .flatMap(manifest -> manifest.parts().stream())
+                .filter(part -> part.split() == Split.HELD_OUT)
+                .map(part -> new Path(folder, part.file()).toString())
+                .toList();
+    }
+
+    /** Reads the problems in the given files. */
+    static org.apache.spark.sql.Dataset<Row> rows(SparkSession spark, List<String> files, int buckets) {
+        return spark.read()
+                .option("globPaths", "false")
+                .parquet(files.toArray(String[]::new))
+                .map(new PreviousHeldOut(buckets), Encoders.row(ValidatedRows.SCHEMA));
+    }
+
+    @Override
+    public Row call(Row row) {
+        return ValidatedRows.problem(
+                new Problem(
+                        row.getAs("id"),
+                        row.getAs("prompt"),
+                        new Chat(row.getAs("chat")),
+                        row.getAs("answer"),
+                        ExtraText.parse(row.getAs("extra"))),
+                true,
+                buckets);
+    }
+}

@@ -1,0 +1,50 @@
+package org.waggle.driver.dataset.source;
+
+import java.util.Optional;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.task.Table;
+
+/** Resolves a task's settings to the files or table that hold its rows. */
+public record DataOrigins(SparkSession spark, Storage storage) {
+    /**
+     * All rows but those of {@link #heldOut}.
+     *
+     * @throws org.waggle.common.failure.RunException if there are none
+     */
+    public DataOrigin all(RowTask task) {
+        if (task instanceof Dataset files) {
+            return files(files.path(), files.format());
+        }
+        if (task instanceof Table table) {
+            return query(table.path(), table.query());
+        }
+        throw RunException.input(
+                "Invalid task: query (only a phase's task can query the run's rollouts; for another run:"
+                        + " {type: table, sql: \"SELECT … FROM parquet.`runs/a/rollouts`\"})");
+    }
+
+    /** Returns the separate held-out data, or empty if the held-out set is a fraction of all rows. */
+    public Optional<DataOrigin> heldOut(RowTask task) {
+        if (task.heldOut() instanceof HeldOut.Files other && task instanceof Dataset files) {
+            return Optional.of(
+                    new DataOrigin.Files(new DataFiles(storage, files.format()).heldOut(other.path(), files.path())));
+        }
+        return task.heldOut() instanceof HeldOut.Rows other
+                ? Optional.of(query(Table.shown(other.name()), other.query()))
+                : Optional.empty();
+    }
+
+    private DataOrigin files(String path, DataFormat format) {
+        return new DataOrigin.Files(new DataFiles(storage, format).of(path));
+    }
+
+    private DataOrigin query(String path, String query) {
+        return new DataOrigin.Rows(TableSchemaInference.rows(spark, path, query));
+    }
+}

@@ -1,0 +1,198 @@
+package org.waggle.driver.dataset.source;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.parquet.ParquetRuntimeException;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Infers the file type and the column roles of a dataset, without Spark.
+ *
+ * @param path the task's path
+ * @param generatesImages whether the model does; asked only if the data have images
+ */
+public record FileSchemaInference(Storage storage, String path, BooleanSupplier generatesImages) {
+    private static final long PART_BYTES = 64L << 20;
+
+    /** Looks at data for a language model. */
+    public FileSchemaInference(Storage storage, String path) {
+        this(storage, path, () -> false);
+    }
+
+    /**
+     * Returns the file type.
+     *
+     * @throws RunException if there are no files, or their names have no known ending
+     */
+    public DataFormat format() {
+        return FileTypes.of(storage, path, generatesImages);
+    }
+
+    /** Returns the number of training rows, if the format tells it without reading them. */
+    public OptionalLong rows(DataFormat format) {
+        return format == DataFormat.IMAGES
+                ? OptionalLong.of(new DataFiles(storage, format)
+                        .of(path).stream()
+                                .filter(file -> format.fits(file.getPath().getName()))
+                                .count())
+                : OptionalLong.empty();
+    }
+
+    /**
+     * Returns the column of each role. Reads every row of the training files; of Parquet only the footers and the
+     * columns whose values decide a role.
+     *
+     * @throws RunException if the columns match no dataset format
+     */
+    public SortedMap<String, String> columns(DataFormat format) {
+        List<FileStatus> files = new DataFiles(storage, format).of(path);
+        if (format == DataFormat.IMAGES) {
+            return new DataFiles(storage, format).images(path).roles(path);
+        }
+        Schema schema = schema(format, files);
+        return new ImageColumns(schema)
+                .roles(path, generatesImages)
+                .filter(roles -> !isOnlyPrompts(format, files.get(0), schema))
+                .map(roles -> withClassNames(roles, format, files.get(0)))
+                .orElseGet(() -> textRoles(format, files, schema));
+    }
+
+    private SortedMap<String, String> withClassNames(
+            SortedMap<String, String> roles, DataFormat format, FileStatus file) {
+        if (format == DataFormat.PARQUET && ImageColumns.NO_PROMPT.equals(roles.get(RowTask.PROMPT))) {
+            ClassLabels.read(storage, file.getPath())
+                    .promptColumn()
+                    .ifPresent(column -> roles.put(RowTask.PROMPT, column));
+        }
+        return roles;
+    }
+
+    /** A file of prompts often names the images that they once described, without bringing them along. */
+    private boolean isOnlyPrompts(DataFormat format, FileStatus file, Schema schema) {
+        return DatasetFormats.inferred(schema).containsKey(RowTask.PROMPT)
+                && missingImage(new FirstRows(storage, format, file), schema).isPresent();
+    }
+
+    /**
+     * Refuses data that {@link #columns} takes for prompts alone, for a phase that needs their images.
+     *
+     * @throws RunException if the first rows name images, and none of them exists
+     */
+    public void requireImages(DataFormat format) {
+        FirstRows rows = new FirstRows(
+                storage, format, new DataFiles(storage, format).of(path).get(0));
+        Optional<String> missing = missingImage(rows, rows.schema());
+        if (missing.isPresent()) {
+            throw RunException.input(
+                    "Cannot train on data %s: the images that its first rows name do not exist, such as %s (correct the"
+                            + " paths, or unpack the images if they are in an archive)",
+                    path, Storage.shown(new Path(missing.get())));
+        }
+    }
+
+    private Optional<String> missingImage(FirstRows rows, Schema schema) {
+        return new ImageColumns(schema)
+                .image()
+                .flatMap(column -> new MediaReferences(storage, path)
+                        .firstIfAllMissing(
+                                rows.imagePaths(column),
+                                rows.file().getPath().toUri().toString()));
+    }
+
+    private Schema schema(DataFormat format, List<FileStatus> files) {
+        Schema schema = new Schema();
+        if (format == DataFormat.TEXT) {
+            schema.add(JsonNodeFactory.instance.objectNode().put(LineDecoder.TEXT, LineDecoder.TEXT));
+        } else {
+            files.stream()
+                    .flatMap(file ->
+                            FilePart.cut(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
+                    .toList()
+                    .parallelStream()
+                    .map(part -> schemaOf(format, part))
+                    .forEachOrdered(schema::addAll);
+        }
+        if (schema.names().isEmpty()) {
+            throw RunException.input(
+                    "Cannot infer the columns of data %s: %s",
+                    path,
+                    format == DataFormat.CSV
+                            ? "no record follows a header line (delete any lines above the header)"
+                            : "it has no row with named columns");
+        }
+        return schema;
+    }
+
+    private SortedMap<String, String> textRoles(DataFormat format, List<FileStatus> files, Schema schema) {
+        return format == DataFormat.PARQUET
+                ? DatasetFormats.roles(
+                        schema, path, column -> files.forEach(file -> schema.addAll(range(file.getPath(), column))))
+                : DatasetFormats.roles(schema, path);
+    }
+
+    private Schema range(Path file, String column) {
+        try {
+            return new ParquetSchema(storage, file).range(column);
+        } catch (IOException | ParquetRuntimeException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    static RunException unreadable(Path file, Exception e) {
+        return new RunException(
+                FailureKind.INPUT, "Cannot read data %s: %s".formatted(Storage.shown(file), e.getMessage()), e);
+    }
+
+    private Schema schemaOf(DataFormat format, FilePart part) {
+        try {
+            return format == DataFormat.PARQUET ? new ParquetSchema(storage, part.path()).types() : scan(format, part);
+        } catch (IOException e) {
+            throw unreadable(part.path(), e);
+        }
+    }
+
+    private Schema scan(DataFormat format, FilePart part) throws IOException {
+        FileRecords records =
+                new FileRecords(format, Set.of(), new SerializableStorage(storage.configuration()), List.of());
+        Schema schema = new Schema();
+        String firstError = "";
+        try (DataRecord.Reader reader = records.open(storage, part)) {
+            for (DataRecord record = reader == null ? null : reader.next();
+                    reader != null && record != null;
+                    record = reader.next()) {
+                if (firstError.isEmpty() && record.wrong().endsWith(SizeLimit.EXCEEDED)) {
+                    firstError = "line %d: %s".formatted(record.line(), record.wrong());
+                }
+                try {
+                    schema.add(LineDecoder.JSON.readTree(record.text()));
+                } catch (JsonProcessingException e) {
+                    // Among readable rows, task.invalid decides about this one when the snapshot is written.
+                    firstError = firstError.isEmpty()
+                            ? "line %d cannot be read as JSON (%s)".formatted(record.line(), LineDecoder.said(e))
+                            : firstError;
+                }
+            }
+        }
+        if (part.isFirst() && schema.names().isEmpty() && !firstError.isEmpty()) {
+            throw new IOException(firstError);
+        }
+        return schema;
+    }
+}

@@ -1,0 +1,151 @@
+package org.waggle.driver.dataset.source;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.spark.SparkThrowable;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.Schema;
+
+/** Infers column roles from a table's schema, for recipes that name only the table. */
+public final class TableSchemaInference {
+    /** Stands for the values of a numeric or boolean column in a {@link Schema}. */
+    static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
+
+    /** Stands for the values of a text column. */
+    static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
+
+    /** Exceeds the number of two-digit indices, so this many values reveal whether a column holds only such indices. */
+    private static final int MAX_DISTINCT_VALUES = 128;
+
+    /** The number of rows sampled to infer a JSON column's type. */
+    private static final int SAMPLED_ROWS = 10_000;
+
+    private TableSchemaInference() {}
+
+    /**
+     * Infers the column of each role in a query's result.
+     *
+     * @param path the table's name in error messages
+     * @throws RunException if the table does not exist, or no column can be the prompt
+     */
+    public static SortedMap<String, String> columns(SparkSession spark, String path, String query) {
+        return columns(rows(spark, path, query), path);
+    }
+
+    /** Returns the column of each role in a table. Reads rows only where the types do not decide. */
+    public static SortedMap<String, String> columns(Dataset<Row> rows, String path) {
+        List<StructField> json = Stream.of(rows.schema().fields())
+                .filter(TableSchemaInference::isJson)
+                .toList();
+        ObjectNode types = (ObjectNode) sample(rows.schema());
+        json.forEach(field -> types.putNull(field.name()));
+        Schema schema = new Schema().addTypes(types);
+        decoded(rows.limit(SAMPLED_ROWS), json, schema::addTypes);
+        return DatasetFormats.roles(schema, path, column -> measure(rows, column, schema));
+    }
+
+    /** Returns the column of each role from the types alone. A JSON column counts as a list, as most are. */
+    public static SortedMap<String, String> columns(StructType types, String path) {
+        ObjectNode samples = (ObjectNode) sample(types);
+        Stream.of(types.fields())
+                .filter(TableSchemaInference::isJson)
+                .forEach(field -> samples.putArray(field.name()).add(ANY_TEXT));
+        return DatasetFormats.roles(new Schema().addTypes(samples), path);
+    }
+
+    private static boolean isJson(StructField field) {
+        return JsonColumns.paths(field).contains("") || ColumnText.isVariant(field.dataType());
+    }
+
+    private static void decoded(Dataset<Row> rows, List<StructField> fields, Consumer<JsonNode> consumer) {
+        if (fields.isEmpty()) {
+            return;
+        }
+        Source.Encoded encoded = Source.encoded(fields, rows.schema(), Source.Selection.WITH_ROLE);
+        rows.select(encoded.columns().toArray(Column[]::new)).toLocalIterator().forEachRemaining(row -> {
+            try {
+                consumer.accept(encoded.decoder().decode(row));
+            } catch (BadRow e) {
+                // task.invalid decides about this row when the snapshot is written.
+            }
+        });
+    }
+
+    private static void measure(Dataset<Row> rows, String name, Schema schema) {
+        Column column = functions.col("`" + name.replace("`", "``") + "`");
+        Dataset<Row> present = rows.where(column.isNotNull());
+        if (isJson(rows.schema().apply(name))) {
+            decoded(present, List.of(rows.schema().apply(name)), schema::add);
+        } else if (schema.sample(name).isArray()) {
+            present.select(functions.size(column))
+                    .distinct()
+                    .collectAsList()
+                    .forEach(row -> schema.measureList(name, row.getInt(0)));
+        } else {
+            present.select(column.cast("string"))
+                    .distinct()
+                    .takeAsList(MAX_DISTINCT_VALUES)
+                    .forEach(row -> schema.measureScalar(name, row.getString(0)));
+        }
+    }
+
+    /** Returns the roles of a table that has images for a model that generates them; else empty. */
+    public static Optional<SortedMap<String, String>> imageColumns(
+            SparkSession spark, String path, String query, BooleanSupplier generatesImages) {
+        Schema schema = new Schema().addTypes(sample(rows(spark, path, query).schema()));
+        return new ImageColumns(schema).roles(path, generatesImages);
+    }
+
+    /** Returns the column that has a table's images, by its name and type. */
+    public static Optional<String> imageColumn(StructType types) {
+        return new ImageColumns(new Schema().addTypes(sample(types))).image();
+    }
+
+    /** Returns a query's DataFrame without reading any rows. */
+    public static Dataset<Row> rows(SparkSession spark, String path, String query) {
+        try {
+            return spark.sql(query);
+        } catch (Exception e) {
+            // Spark's Scala code throws checked exceptions without declaring them.
+            throw e instanceof SparkThrowable
+                    ? new RunException(
+                            FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, ReadFailure.said(e)), e)
+                    : ReadFailure.of(path, e);
+        }
+    }
+
+    private static JsonNode sample(DataType type) {
+        if (type instanceof ArrayType list) {
+            return JsonNodeFactory.instance.arrayNode().add(sample(list.elementType()));
+        }
+        if (type instanceof StructType struct) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            for (StructField field : struct.fields()) {
+                object.set(field.name(), sample(field.dataType()));
+            }
+            return object;
+        }
+        return type instanceof NumericType || type instanceof BooleanType ? ANY_SCALAR : ANY_TEXT;
+    }
+}

@@ -1,0 +1,41 @@
+package org.waggle.driver.dataset.validation;
+
+/** A dataset row's status: the split it belongs to, or why it was dropped. */
+public enum RowStatus {
+    /** It is a problem of the training split. */
+    TRAIN("to train on"),
+    /** It is a problem of the held-out split. */
+    HELD_OUT("held out"),
+    /** It is a training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
+    NEGATIVE("labelled as bad and skipped by SFT"),
+    /** It is a tied pair, or one with an empty completion. */
+    NO_PREFERENCE("dropped as tied or empty pairs"),
+    /** It duplicates another row. */
+    DUPLICATE("dropped as duplicates"),
+    /** It is a training row whose question is also in the held-out set. */
+    IN_HELD_OUT("dropped as held out elsewhere"),
+    /** It leaks too much of a held-out question. */
+    CONTAMINATED("dropped as contaminated"),
+    /** It has more tokens than are allowed. */
+    TOO_LONG("dropped as too long"),
+    /** None of its tokens counts in the loss, usually after truncation. */
+    UNTRAINED("dropped with no token left to train on"),
+    /** It is malformed or lacks a required value. */
+    INVALID("dropped as invalid");
+
+    private final String text;
+
+    RowStatus(String text) {
+        this.text = text;
+    }
+
+    /** Returns the description shown to users. */
+    public String text() {
+        return text;
+    }
+
+    /** Returns whether rows with this status are stored in the snapshot. */
+    public boolean isKept() {
+        return this == TRAIN || this == HELD_OUT || this == NEGATIVE;
+    }
+}

@@ -1,0 +1,208 @@
+package org.waggle.driver.dataset.validation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.Row;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.format.NoPreference;
+import org.waggle.driver.dataset.format.RowProblem;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.MediaRows;
+import org.waggle.driver.dataset.source.RowDecoder;
+import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.task.BadRowAction;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.Labels;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * Validates each row independently: builds its problem, checks its length and assigns its split.
+ *
+ * @param model the model whose tokenizer measures lengths, broadcast because the tokenizer takes megabytes; null to
+ *     skip length checks
+ * @param needs the recipe's requirements on rows
+ * @param heldOut whether all these rows are held out
+ * @param buckets the number of buckets in the snapshot
+ * @param observed collects the columns of the rows
+ */
+public record RowValidator(
+        RowTask settings,
+        RowDecoder decoder,
+        @Nullable Broadcast<ModelSpec> model,
+        SerializableStorage hadoop,
+        RequiredColumns needs,
+        boolean heldOut,
+        int buckets,
+        ObservedSchema observed)
+        implements MapPartitionsFunction<Row, Row> {
+    @Override
+    public Iterator<Row> call(Iterator<Row> rows) {
+        RowLocation place = new RowLocation(hadoop.open());
+        BadRows bad = new BadRows(place);
+        Schema schema = observed.ofTask();
+        HintCounts hints = observed.hintsOfTask();
+        Iterable<Row> all = () -> rows;
+        return StreamSupport.stream(all.spliterator(), false)
+                .peek(place::next)
+                .filter(Predicate.not(decoder::isBlank))
+                .map(row -> inspected(examined(row, place, bad, schema), hints, () -> place.kept(row)))
+                .iterator();
+    }
+
+    private Row inspected(Row examined, HintCounts hints, Supplier<Row> place) {
+        if (model != null
+                && !heldOut
+                && !needs.consumers().phases().isEmpty()
+                && ValidatedRows.fate(examined).isKept()) {
+            RowInspection inspection = new RowInspection(settings, needs, model.value(), decoder.hasStructArguments());
+            hints.add(inspection.of(ValidatedRows.problem(examined)), place);
+        }
+        return examined;
+    }
+
+    private Row examined(Row row, RowLocation place, BadRows bad, Schema schema) {
+        try {
+            JsonNode decoded = decoder.decode(row);
+            schema.add(decoded);
+            return validated(decoded, decoder.typed(row), () -> place.of(row));
+        } catch (NoPreference e) {
+            return ValidatedRows.counted(RowStatus.NO_PREFERENCE);
+        } catch (BadRow e) {
+            if (settings.invalid() == BadRowAction.REFUSE) {
+                String remedy = e instanceof MissingRole ? "" : " (fix it, or set task.invalid=drop)";
+                throw RunException.input("Invalid row: %s: %s%s", place.of(row), e.reason(), remedy);
+            }
+            return bad.dropped(row, e.reason());
+        }
+    }
+
+    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> place) throws BadRow {
+        boolean opensEpisodes = needs.consumers().openEpisodes();
+        Problem problem = ValidatedRows.identified(read(row, typed));
+        // Rows of token ids have no text to tell them apart.
+        Fingerprint question = trl().isPresent() ? Fingerprint.of(problem.id()) : ValidatedRows.question(problem);
+        if (decoder instanceof MediaRows media) {
+            problem = media.problem(row, problem);
+            question = media.question(problem);
+        }
+        if (needs.consumers().identifyByRow()
+                || (opensEpisodes && problem.prompt().isBlank())) {
+            question = Fingerprint.of(
+                    question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
+            problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
+        }
+        return checked(row, problem, question, place);
+    }
+
+    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> place) throws BadRow {
+        boolean isHeldOut = isHeldOut(question);
+        LengthCheck.Result fitted;
+        try {
+            SortedSet<String> absent = new RequiredColumnsCheck(settings, needs).check(row, problem, isHeldOut);
+            fitted = fitted(row, problem, isHeldOut ? Split.HELD_OUT : Split.TRAIN);
+            if (fitted.excess().isEmpty()) {
+                RowStatus fate = isHeldOut ? RowStatus.HELD_OUT : trainingFate(problem);
+                return fitted.isUseful()
+                        ? ValidatedRows.problem(fitted.problem(), sortKey(row, question), absent, fate, buckets)
+                        : ValidatedRows.counted(RowStatus.UNTRAINED);
+            }
+        } catch (RunException e) {
+            if (e.kind() != FailureKind.INPUT) {
+                throw e;
+            }
+            // The row's location replaces the id, and equal reasons are counted together.
+            throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
+        }
+        if (settings.tooLong() == BadRowAction.REFUSE) {
+            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", place.get(), fitted.excess());
+        }
+        return ValidatedRows.counted(RowStatus.TOO_LONG);
+    }
+
+    /**
+     * Returns the reader for TRL preprocessing, if enabled. Episodes skip it: their environment builds the
+     * conversation.
+     */
+    private Optional<TrlReader> trl() {
+        return settings.preprocessing() instanceof Preprocessing.Trl rules
+                        && !needs.consumers().openEpisodes()
+                ? Optional.of(new TrlReader(settings, rules, needs))
+                : Optional.empty();
+    }
+
+    private Problem read(JsonNode row, ObjectNode typed) throws BadRow {
+        boolean hasTemplate = model == null || readsConversations(model.value());
+        boolean opensEpisodes = needs.consumers().openEpisodes();
+        RowProblem reader =
+                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder instanceof MediaRows);
+        if (model != null && !opensEpisodes) {
+            reader = reader.continuing(model.value().prompts());
+        }
+        Problem problem = trl().isPresent() ? trl().get().problem(row) : reader.of(row);
+        return new ReservedValues(settings, needs).added(row, typed, problem, hasTemplate);
+    }
+
+    /** An encoder needs no chat template: it reads a transcript. */
+    private static boolean readsConversations(ModelSpec spec) {
+        return spec.prompts() instanceof PromptRecipe.Chat || spec.shape().isEncoder();
+    }
+
+    private RowStatus trainingFate(Problem problem) {
+        String label =
+                settings.columns().containsKey(RowTask.LABEL) ? problem.extra().get(RowTask.LABEL) : null;
+        return label != null && needs.consumers().imitate() && Labels.isNegative(label)
+                ? RowStatus.NEGATIVE
+                : RowStatus.TRAIN;
+    }
+
+    private LengthCheck.Result fitted(JsonNode row, Problem problem, Split split) throws BadRow {
+        if (model == null) {
+            return new LengthCheck.Result(problem, "", true);
+        }
+        LengthCheck check = new LengthCheck(settings, needs, model.value(), split);
+        List<MaskedTokens> sequences =
+                trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
+        return sequences.isEmpty() ? check.of(problem) : check.of(problem, sequences);
+    }
+
+    private Fingerprint sortKey(JsonNode row, Fingerprint question) throws BadRow {
+        String column = settings.orderColumn().orElse(null);
+        if (column == null
+                || (settings.preprocessing().shuffle()
+                        && RowValues.optional(row, column).isEmpty())) {
+            return question;
+        }
+        try {
+            return question.at(Long.parseLong(RowValues.present(row, column).asText()));
+        } catch (NumberFormatException e) {
+            throw new BadRow("column '%s' must be an integer, since it orders the rows", column);
+        }
+    }
+
+    private boolean isHeldOut(Fingerprint question) {
+        return heldOut || (settings.heldOut() instanceof HeldOut.Share part && question.share() < part.share());
+    }
+}

@@ -1,0 +1,152 @@
+package org.waggle.driver.dataset.validation;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.source.RowLocation;
+
+/** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
+public final class ValidatedRows {
+    /** The name of the row's {@link RowStatus}, which deduplication and decontamination may still change. */
+    public static final String FATE = "fate";
+
+    /** The bucket, which selects the row's output file. */
+    public static final String BUCKET = "bucket";
+
+    /** The question's {@link Fingerprint}; sorting by it makes equal questions adjacent. */
+    public static final String QUESTION = "question";
+
+    /** Whether the row is held out from training. */
+    public static final String HELD_OUT = "held_out";
+
+    /** The {@link Fingerprint} of the problem's id, answer and extra values. */
+    public static final String CONTENT = "content";
+
+    /** The names of the row's missing columns, one per line. */
+    public static final String ABSENT = "absent";
+
+    /** Why the row is invalid. */
+    public static final String REASON = "reason";
+
+    /** An invalid row's location, as returned by {@link RowLocation#kept}; null for most rows. */
+    public static final String EXAMPLE = "example";
+
+    private static final String ID = "id";
+    private static final String PROMPT = "prompt";
+    private static final String CHAT = "chat";
+    private static final String ANSWER = "answer";
+    private static final String EXTRA = "extra";
+
+    public static final StructType SCHEMA = new StructType()
+            .add(FATE, DataTypes.StringType)
+            .add(BUCKET, DataTypes.IntegerType)
+            .add(QUESTION, DataTypes.BinaryType)
+            .add(HELD_OUT, DataTypes.BooleanType)
+            .add(CONTENT, DataTypes.BinaryType)
+            .add(ID, DataTypes.StringType)
+            .add(PROMPT, DataTypes.StringType)
+            .add(CHAT, DataTypes.StringType)
+            .add(ANSWER, DataTypes.StringType)
+            .add(EXTRA, DataTypes.StringType)
+            .add(ABSENT, DataTypes.StringType)
+            .add(REASON, DataTypes.StringType)
+            .add(EXAMPLE, RowLocation.KEPT);
+
+    private ValidatedRows() {}
+
+    /** Returns the row for a problem, with its split as the provisional status. */
+    public static Row problem(Problem problem, boolean heldOut, int buckets) {
+        return problem(
+                problem, question(problem), new TreeSet<>(), heldOut ? RowStatus.HELD_OUT : RowStatus.TRAIN, buckets);
+    }
+
+    /** Returns the row for a problem with the given sort key, missing columns and status. */
+    public static Row problem(
+            Problem problem, Fingerprint question, SortedSet<String> absent, RowStatus fate, int buckets) {
+        String extra = ExtraText.of(problem.extra());
+        Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
+        return new GenericRowWithSchema(
+                new Object[] {
+                    fate.name(),
+                    question.bucket(buckets),
+                    question.bits(),
+                    fate == RowStatus.HELD_OUT,
+                    content.bits(),
+                    problem.id(),
+                    problem.prompt(),
+                    problem.chat().json(),
+                    problem.answer(),
+                    extra,
+                    String.join("\n", absent),
+                    "",
+                    null
+                },
+                SCHEMA);
+    }
+
+    /** Returns a placeholder for a dropped row, which is only counted. */
+    public static Row counted(RowStatus fate) {
+        return dropped(fate, "", null, 0);
+    }
+
+    /** Returns a placeholder for an invalid row, which carries only the reason. */
+    static Row invalid(String reason) {
+        return dropped(RowStatus.INVALID, reason, null, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns a placeholder for a partition's first invalid row with this reason.
+     *
+     * @param example the row's location, as returned by {@link RowLocation#kept}
+     * @param partition the partition index; examples sort by it, ahead of rows without an example
+     */
+    static Row invalid(String reason, Row example, int partition) {
+        return dropped(RowStatus.INVALID, reason, example, partition);
+    }
+
+    private static Row dropped(RowStatus fate, String reason, @Nullable Row example, int order) {
+        byte[] content = ByteBuffer.allocate(Integer.BYTES).putInt(order).array();
+        return new GenericRowWithSchema(
+                new Object[] {fate.name(), 0, new byte[0], false, content, "", "", "", "", "", "", reason, example},
+                SCHEMA);
+    }
+
+    /** Returns the question's fingerprint. The same text about a different database is a different question. */
+    static Fingerprint question(Problem problem) {
+        Fingerprint words = Fingerprint.question(
+                problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());
+        return database(problem).isEmpty() ? words : Fingerprint.of(words.name() + database(problem));
+    }
+
+    /** Returns the problem with an id that includes its database, if it has one. */
+    static Problem identified(Problem problem) {
+        return database(problem).isEmpty()
+                ? problem
+                : new Problem(
+                        question(problem).name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
+    }
+
+    private static String database(Problem problem) {
+        return problem.extra().getOrDefault("db_id", "").strip();
+    }
+
+    /** Returns the status of an examined row. */
+    public static RowStatus fate(Row row) {
+        return RowStatus.valueOf(row.getAs(FATE));
+    }
+
+    /** Returns the problem of an examined row. */
+    public static Problem problem(Row row) {
+        Map<String, String> extra = ExtraText.parse(row.getAs(EXTRA));
+        return new Problem(row.getAs(ID), row.getAs(PROMPT), new Chat(row.getAs(CHAT)), row.getAs(ANSWER), extra);
+    }
+}

@@ -1,0 +1,169 @@
+package org.waggle.driver.doctor;
+
+import static org.waggle.driver.doctor.Finding.failed;
+import static org.waggle.driver.doctor.Finding.ok;
+import static org.waggle.driver.doctor.Finding.warning;
+
+import java.util.List;
+import org.waggle.common.storage.ExclusiveCreate;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.natives.CudaErrors;
+
+/** One check of a cluster's setup. */
+@FunctionalInterface
+interface ClusterCheck {
+    /** All checks, in display order. */
+    List<ClusterCheck> ALL = List.of(
+            ClusterCheck::present,
+            ClusterCheck::java,
+            ClusterCheck::spark,
+            ClusterCheck::arrow,
+            ClusterCheck::libtorch,
+            ClusterCheck::gpus,
+            ClusterCheck::folder,
+            ClusterCheck::lease,
+            ClusterCheck::clock,
+            new ShuffleCheck(),
+            new ExecutorMemoryCheck());
+
+    /** The clock skew that causes a warning. Leases and logs carry timestamps, and a lease expires after a minute. */
+    long CLOCK_WARNING_MILLIS = 2_000;
+
+    /** The clock skew that fails the check: half the lease timeout. */
+    long CLOCK_FAILURE_MILLIS = 30_000;
+
+    /** The remedy for a machine whose GPU libtorch cannot use. */
+    String LIBTORCH = CudaErrors.INSTALL
+            + "; export PYTORCH_LIBRARY_PATH=$(python3 -c 'import torch; print(torch.__path__[0])')/lib; see docs/deploy/gpu.md";
+
+    /** Runs the check and returns its findings. */
+    List<Finding> findings(Cluster cluster);
+
+    private static List<Finding> present(Cluster cluster) {
+        int count = cluster.executors().size();
+        return List.of(
+                count > 0
+                        ? ok("executors", "cluster", cluster.isLocal() ? "one process" : count + " answered")
+                        : failed(
+                                "executors",
+                                "cluster",
+                                "none responded",
+                                "check in the master's UI that workers have enough free cores and memory"));
+    }
+
+    private static List<Finding> java(Cluster cluster) {
+        return cluster.everywhere((place, machine) -> machine.versions().supportsJava()
+                ? ok("java", place, machine.java())
+                : failed(
+                        "java",
+                        place,
+                        machine.java(),
+                        "use Java %s: set spark.executorEnv.JAVA_HOME or change the image"
+                                .formatted(machine.versions().requiredJava())));
+    }
+
+    private static List<Finding> spark(Cluster cluster) {
+        String wanted = cluster.driver().versions().spark();
+        return cluster.everywhere((place, machine) -> machine.versions().spark().equals(wanted)
+                ? ok("spark", place, machine.versions().spark())
+                : failed(
+                        "spark",
+                        place,
+                        machine.versions().spark(),
+                        "use one Spark version everywhere; the driver has " + wanted));
+    }
+
+    private static List<Finding> arrow(Cluster cluster) {
+        String wanted = cluster.driver().arrow();
+        return cluster.everywhere((place, machine) -> machine.arrow().equals(wanted)
+                ? ok("arrow", place, machine.arrow())
+                : failed(
+                        "arrow", place, machine.arrow(), "use Spark's own Arrow everywhere; the driver has " + wanted));
+    }
+
+    private static List<Finding> libtorch(Cluster cluster) {
+        return cluster.each((place, machine) -> machine.torchFailure().isEmpty()
+                ? ok("libtorch", place, machine.torch())
+                : failed("libtorch", place, machine.torchFailure(), "fix the reported error"));
+    }
+
+    private static List<Finding> gpus(Cluster cluster) {
+        return cluster.each((place, machine) -> {
+            List<String> there =
+                    machine.driverGpus().stream().map(CudaDriver.Gpu::told).toList();
+            String given =
+                    machine.sparkGpus().isEmpty() ? "none" : machine.sparkGpus().toString();
+            String found = "%slibtorch sees %d%s"
+                    .formatted(
+                            cluster.isLocal() ? "" : "Spark assigns each task %s, ".formatted(given),
+                            machine.torchGpus(),
+                            there.isEmpty() ? "" : " of " + String.join(", ", there));
+            if (machine.torchGpus() == 0 && !machine.sparkGpus().isEmpty()) {
+                return failed(
+                        "gpus", place, found, there.isEmpty() ? "install the NVIDIA driver on that host" : LIBTORCH);
+            }
+            if (!machine.seesAssignedGpus()) {
+                return failed(
+                        "gpus",
+                        place,
+                        found,
+                        "the discovery script must list CUDA's indices; unset CUDA_VISIBLE_DEVICES on that host");
+            }
+            if (DeviceTests.devices(cluster.conf(), machine.sparkGpus(), machine.torchGpus())
+                    .isEmpty()) {
+                String remedy = there.size() > machine.torchGpus() ? LIBTORCH : "pass a visible GPU's index, or none";
+                return failed(
+                        "gpus",
+                        place,
+                        found + "; no match for --gpu " + cluster.conf().get(TaskGpus.ASKED),
+                        remedy);
+            }
+            if (machine.torchGpus() == 0 && !there.isEmpty()) {
+                return warning("gpus", place, found, LIBTORCH);
+            }
+            return machine.torchGpus() > 0 && machine.sparkGpus().isEmpty() && !cluster.isLocal()
+                    ? warning("gpus", place, found, "set spark.executor.resource.gpu.amount, .discoveryScript")
+                    : ok("gpus", place, found);
+        });
+    }
+
+    private static List<Finding> folder(Cluster cluster) {
+        List<Finding> trips =
+                cluster.everywhere((place, machine) -> machine.folderFailure().isEmpty()
+                        ? ok("folder", place, "reads and writes")
+                        : failed(
+                                "folder",
+                                place,
+                                machine.folderFailure(),
+                                "put the run (--run) on shared storage: hdfs:, s3a:"));
+        int expected = cluster.isLocal() ? 1 : cluster.executors().size() + 1;
+        return cluster.left() >= expected || trips.stream().anyMatch(trip -> trip.verdict() == Finding.Verdict.FAILED)
+                ? trips
+                : List.of(failed(
+                        "folder",
+                        "driver",
+                        "sees %d of %d files that were written".formatted(cluster.left(), expected),
+                        "put the run (--run) on shared storage: hdfs:, s3a:"));
+    }
+
+    private static List<Finding> lease(Cluster cluster) {
+        return List.of(cluster.leaseWeakness()
+                .map(weakness -> warning("lease", "driver", weakness, ExclusiveCreate.REMEDY))
+                .orElse(ok("lease", "driver", "excludes a second driver")));
+    }
+
+    private static List<Finding> clock(Cluster cluster) {
+        return cluster.each((place, machine) -> {
+            long off = cluster.span().off(machine.clockMillis());
+            String found =
+                    off == 0 ? "agrees with the driver's" : "at least %.1f s off the driver's".formatted(off / 1e3);
+            if (off > CLOCK_FAILURE_MILLIS) {
+                return failed("clock", place, found, "synchronise clocks (NTP)");
+            }
+            return off > CLOCK_WARNING_MILLIS
+                    ? warning("clock", place, found, "synchronise clocks (NTP)")
+                    : ok("clock", place, found);
+        });
+    }
+}

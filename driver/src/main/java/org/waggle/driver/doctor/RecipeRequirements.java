@@ -1,0 +1,69 @@
+package org.waggle.driver.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.NativeDependency;
+import org.waggle.common.spi.Resources;
+import org.waggle.common.spi.Resources.Declared;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.stage.RunCode;
+import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.reward.external.PythonComponent;
+import org.waggle.executor.reward.external.PythonImports;
+import org.waggle.executor.reward.external.PythonProgram;
+import org.waggle.executor.reward.external.PythonReward;
+
+/** What a recipe of phases or of a job needs on executors: files, native libraries and Python packages. */
+record RecipeRequirements(JavaSparkContext spark, Record recipe) {
+    private static final String FILES = "files";
+    private static final String PYTHON = "python";
+
+    /**
+     * Sends and checks the declared files as a run does, but goes on after a failure. Call it before the probes run.
+     */
+    List<Finding> files() {
+        List<Finding> failures = new ArrayList<>();
+        for (Declared declared : Resources.of(recipe)) {
+            try {
+                new ClusterResources(spark).prepare(recipe, other -> other.key().equals(declared.key()));
+            } catch (RunException e) {
+                failures.add(Finding.failed(FILES, "cluster", Probe.reason(e), ""));
+            }
+        }
+        return failures.isEmpty()
+                ? List.of(Finding.ok(FILES, "cluster", "executors have the recipe's models and code"))
+                : failures.stream().distinct().toList();
+    }
+
+    Stream<Probe> probes() {
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        Stream<Probe> libraries = components(NativeDependency.Dependent.class)
+                .flatMap(component -> component.nativeDependencies(storage).stream())
+                .distinct()
+                .map(LibraryProbe::new);
+        Stream<Probe> imports = Stream.concat(
+                components(PythonReward.class).map(RecipeRequirements::imports),
+                components(PythonComponent.class).map(this::storedImports));
+        return Stream.concat(libraries, imports);
+    }
+
+    private <C> Stream<C> components(Class<C> type) {
+        return Components.find(recipe, type).stream().distinct();
+    }
+
+    private static Probe imports(PythonReward reward) {
+        return place -> Probe.attempt(PYTHON, place, () -> PythonImports.check(reward));
+    }
+
+    private Probe storedImports(PythonComponent component) {
+        PythonCode code = PythonCode.read(component.file());
+        PythonProgram program =
+                new PythonProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
+        return place -> Probe.attempt(PYTHON, place, () -> PythonImports.check(component, program));
+    }
+}

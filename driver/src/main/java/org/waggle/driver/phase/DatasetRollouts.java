@@ -1,0 +1,78 @@
+package org.waggle.driver.phase;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.broadcast.Broadcast;
+import org.waggle.common.arrow.ArrowBatch;
+import org.waggle.common.arrow.GroupCodec;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.GroupId;
+import org.waggle.common.data.GroupSummary;
+import org.waggle.driver.plan.Step;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.stage.ScoreStage;
+import org.waggle.driver.stage.ScoreStage.Scored;
+import org.waggle.driver.state.NodeModels;
+import org.waggle.driver.state.Policies;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.rollout.DatasetCompletions;
+import org.waggle.executor.score.ScoreWorker;
+
+/** Scores the task's own completions as if the policy had sampled them. */
+final class DatasetRollouts implements Rollouts {
+    private final Reinforcement phase;
+    private final RunContext context;
+    private final ScoreStage scoreStage;
+
+    DatasetRollouts(Reinforcement phase, RunContext context) {
+        this.phase = phase;
+        this.context = context;
+        this.scoreStage = new ScoreStage(context);
+    }
+
+    @Override
+    public Scored draw(NodeDecisions decisions, List<ScoreWorker> judges, Policies policies) {
+        Step step = decisions.step();
+        context.describe(step.stage("score"));
+        int partitions = context.lanes().count();
+        int problems = step.problems();
+        int nodes = context.specs().size();
+        int number = step.number();
+        long first = step.firstProblem();
+        long version = policies.version();
+        Broadcast<NodeModels> models = context.nodes();
+        List<DatasetCompletions> replies = context.each(node -> new DatasetCompletions(
+                context.task(node), context.seed(node), phase.sampler().settings()));
+        JavaRDD<ArrowBatch> groups = context.spark()
+                .parallelize(IntStream.range(0, partitions).boxed().toList(), partitions)
+                .map(part -> {
+                    List<Group> own = new ArrayList<>();
+                    for (int place = part; place < nodes * problems; place += partitions) {
+                        int node = place / problems;
+                        int ordinal = place % problems;
+                        own.add(replies.get(node)
+                                .group(
+                                        TokenizerCache.prompts(
+                                                models.value().specs().get(node)),
+                                        new GroupId(number, node, ordinal),
+                                        first + ordinal,
+                                        version));
+                    }
+                    return GroupCodec.encode(own);
+                });
+        return scoreStage.run(judges, groups);
+    }
+
+    @Override
+    public boolean areFresh() {
+        return false;
+    }
+
+    @Override
+    public Map<String, Double> metrics(List<GroupSummary> batch) {
+        return StepMetrics.ofPairs(batch);
+    }
+}

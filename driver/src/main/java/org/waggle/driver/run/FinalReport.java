@@ -1,0 +1,38 @@
+package org.waggle.driver.run;
+
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.progress.ClosingSummary;
+import org.waggle.driver.progress.ClosingSummary.Effort;
+
+/** Writes the summary that a run ends with. */
+record FinalReport(Recipe recipe, RunFolder folder) {
+    String summary(Session session, Path model, List<MetricsLine> lines, Effort effort) {
+        Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
+        String example = session.context()
+                .task()
+                .ask(
+                        "problem 0",
+                        it -> it.problem(new Seed(recipe.seed()), split, 0).prompt());
+        return new ClosingSummary(
+                        recipe.name(),
+                        Storage.shown(folder.root()),
+                        Storage.shown(model),
+                        lines,
+                        recipe.phases().stream()
+                                .filter(PhaseRecipe::trains)
+                                .map(PhaseRecipe::name)
+                                .toList(),
+                        effort,
+                        new GenerateArguments(recipe, folder)
+                                .of(session.models().get(0).spec(), example))
+                .text();
+    }
+}

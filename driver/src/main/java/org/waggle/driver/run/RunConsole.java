@@ -1,0 +1,20 @@
+package org.waggle.driver.run;
+
+import java.io.PrintStream;
+import org.waggle.driver.progress.ProgressDisplay.Surface;
+
+/**
+ * A run's console output.
+ *
+ * @param out receives progress and messages
+ * @param surface whether the output supports a progress bar
+ */
+public record RunConsole(PrintStream out, Surface surface) {
+    void say(String message) {
+        out.println(message);
+    }
+
+    void warn(String message) {
+        out.println("warning: " + message);
+    }
+}

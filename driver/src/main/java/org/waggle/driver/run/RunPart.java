@@ -1,0 +1,157 @@
+package org.waggle.driver.run;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.DeferredRecipeError;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.memory.OffloadSupport;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.reward.judge.ModelJudge;
+
+/**
+ * Consecutive phases of a run that train one model. Only that model is held as training state. A model trained by an
+ * earlier part is stored in that part's last checkpoint, which is never pruned.
+ *
+ * @param recipe the recipe with only these phases, pointing to the models that earlier parts trained
+ * @param from number of steps before this part
+ * @param to the last step of this part
+ * @param folders folders by model name, for models that earlier parts trained or that no phase trains
+ */
+record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
+    /**
+     * Returns the parts of a run, in order.
+     *
+     * @param checkpoint maps a step to its checkpoint folder
+     */
+    static List<RunPart> of(Recipe recipe, IntFunction<Path> checkpoint) {
+        return of(recipe, checkpoint, step -> true);
+    }
+
+    /**
+     * Returns the parts of a run that may already have checkpoints.
+     *
+     * @param isSaved see {@link Recipe#parts(IntPredicate)}
+     */
+    static List<RunPart> of(Recipe recipe, IntFunction<Path> checkpoint, IntPredicate isSaved) {
+        String previous = "";
+        List<RunPart> parts = new ArrayList<>();
+        Map<String, String> folders = published(recipe);
+        int from = 0;
+        for (Recipe own : recipe.parts(isSaved)) {
+            String model = own.phases().get(0).model();
+            int to = from + own.totalSteps();
+            String before = folders.get(
+                    recipe.models().get(model) instanceof ModelRecipe.Copy copy && !model.equals(previous)
+                            ? copy.model()
+                            : model);
+            Recipe goingOn =
+                    before == null ? own : own.with(own.seed(), own.trained().asTrained(before));
+            if (own.phases().get(0).judgesItself(own) && goingOn.trained() instanceof Pretrained start) {
+                folders.put(model, start.path());
+            }
+            RunPart part = new RunPart(withJudges(goingOn, folders, asksRewards(own)), from, to, Map.copyOf(folders));
+            // Validate each phase's own rewards now, rather than when the phase starts.
+            own.phases().stream()
+                    .filter(phase -> !phase.rewards().isEmpty())
+                    .forEach(phase -> part.judged(own.of(phase)));
+            parts.add(part);
+            folders.put(model, new Path(checkpoint.apply(to), model).toString());
+            from = to;
+            previous = model;
+        }
+        return parts;
+    }
+
+    /** Returns this part's models as they were before any part of the run trained them, [nodes]. */
+    List<Model> initialModels(Recipe run, Storage storage) {
+        return Models.ofNodes(run.with(run.name(), recipe.phases()), storage);
+    }
+
+    /** Returns {@code other}, a recipe with the same models, with its rewards pointing to the models' folders. */
+    Recipe judged(Recipe other) {
+        return withJudges(other, folders, true);
+    }
+
+    /** Like {@code judged}, but omits rewards whose model is not trained yet, and their evaluators. */
+    Recipe measured(Recipe other) {
+        return withJudges(other, folders, false);
+    }
+
+    /** Returns whether any phase trains on the recipe's top-level rewards rather than its own. */
+    private static boolean asksRewards(Recipe recipe) {
+        return recipe.phases().stream()
+                .anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS)
+                        && phase.rewards().isEmpty());
+    }
+
+    /** Returns the paths of the pretrained models that no phase trains, by name. */
+    private static Map<String, String> published(Recipe recipe) {
+        Map<String, String> folders = new HashMap<>();
+        recipe.models().forEach((name, model) -> {
+            if (model instanceof Pretrained published
+                    && recipe.phases().stream().noneMatch(phase -> phase.model().equals(name))) {
+                folders.put(name, published.path());
+            }
+        });
+        return folders;
+    }
+
+    /**
+     * Replaces the model names in rewards with the models' folders, and drops rewards whose model is not trained yet.
+     *
+     * @param areAsked whether phases train on these rewards, which makes an untrained model an error
+     */
+    private static Recipe withJudges(Recipe own, Map<String, String> folders, boolean areAsked) {
+        Map<String, Reward> rewards = new TreeMap<>();
+        own.rewards().forEach((name, reward) -> {
+            Set<String> untrained = new TreeSet<>();
+            Reward found = found(reward, own, folders, untrained);
+            if (untrained.isEmpty()) {
+                rewards.put(name, found);
+            } else if (areAsked) {
+                throw RunException.input(
+                        "Invalid rewards.%s.model: %s (must be trained by a phase before %s)",
+                        name, untrained.iterator().next(), own.phases().get(0).name());
+            }
+        });
+        return rewards.equals(own.rewards()) ? own : own.with(rewards);
+    }
+
+    /** Replaces a reward's model names with folders. Adds recipe models without a folder yet to {@code untrained}. */
+    private static Reward found(Reward reward, Recipe recipe, Map<String, String> folders, Set<String> untrained) {
+        return ((Reward) ModelJudge.inheritingQuantization(reward, recipe)).asking(model -> {
+            if (recipe.models().containsKey(model) && !folders.containsKey(model)) {
+                untrained.add(model);
+            }
+            return recipe.models().containsKey(model) ? folders.getOrDefault(model, model) : model;
+        });
+    }
+
+    /** Validates offloading, and the models used by rewards as far as they exist before the run. */
+    static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
+
+        try {
+            of(recipe, step -> new Path("checkpoint"));
+            return new JudgePlan(recipe, storage).objection().or(() -> OffloadSupport.objection(recipe, storage));
+        } catch (RunException e) {
+            return Optional.of(new DeferredRecipeError("rewards", String.valueOf(e.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package org.waggle.driver.run;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.SetupCheck;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.incremental.DataIncrement;
+import org.waggle.driver.dataset.tables.ReferenceCheck;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.memory.MemoryCheck;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.stage.RunCode;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.model.RewardModels;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.Query;
+
+/**
+ * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
+ *
+ * @param yaml the recipe as text
+ */
+record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
+    /** Creates a run that uses all of its task's files. */
+    RunFolder of(Path root) {
+        return of(root, folder -> 0L, 0).orElseThrow();
+    }
+
+    /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
+    Optional<RunFolder> of(Path root, DataIncrement arrivals, int minProblems) {
+        ModelSpec model = Models.ofNodes(recipe, storage()).get(0).spec();
+        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), arrivals), minProblems);
+    }
+
+    /** Writes the run's data before the recipe's datasets are opened, and returns the number of problems. */
+    @FunctionalInterface
+    private interface DataMaking {
+        long problems(RunFolder folder);
+    }
+
+    private Optional<RunFolder> of(Path root, DataMaking data, int minProblems) {
+        Storage storage = storage();
+        Components.find(recipe, SetupCheck.class).forEach(SetupCheck::checkSetup);
+        Recipe prepared = new ClusterResources(spark).prepare(recipe);
+        if (GpuSize.promised(spark.getConf()) > 0) {
+            new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();
+        }
+        RunFolder folder = RunFolder.create(storage, root);
+        new RunResources(spark, folder).requireFolders(recipe);
+        deleteData(storage, folder);
+        if (!new RunSetup(spark, prepared, yaml).isMade(storage, folder, () -> data.problems(folder), minProblems)) {
+            return Optional.empty();
+        }
+        storage.delete(folder.code());
+        new StoredPaths(storage, folder).store(recipe);
+        new StoredCode(storage, folder).store(recipe);
+        RewardModels.markNewRun(recipe, storage, folder);
+        storage.replace(folder.recipe(), yaml.getBytes(StandardCharsets.UTF_8));
+        return Optional.of(folder);
+    }
+
+    private boolean isMade(Storage storage, RunFolder folder, LongSupplier problems, int minProblems) {
+        try {
+            if (problems.getAsLong() < minProblems) {
+                deleteData(storage, folder);
+                return false;
+            }
+            Recipe opened = RunData.opened(spark, recipe, folder, told -> {});
+            checkEnvironment(storage, opened);
+            ReferenceCheck.prepare(opened, storage, folder);
+            checkLaterMedia(storage);
+            RowCounts.of(spark, recipe, folder, Lengths.NONE);
+            return true;
+        } catch (RuntimeException e) {
+            deleteData(storage, folder);
+            throw e;
+        }
+    }
+
+    /** A phase reads its own data when it begins, which is too late to find a corrupt image. */
+    private void checkLaterMedia(Storage storage) {
+        for (Recipe part : recipe.parts()) {
+            ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+            part.phases().stream()
+                    .filter(phase -> model.media().isPresent()
+                            && !phase.name().equals(recipe.phases().get(0).name()))
+                    .filter(phase -> phase.hasOwnTask() && !(DerivedTask.source(phase.task()) instanceof Query))
+                    .forEach(phase -> {
+                        try (TemporaryData data = new TemporaryData(spark)) {
+                            Datasets.opened(
+                                    spark,
+                                    phase.task(),
+                                    model,
+                                    RequiredColumns.of(part, phase),
+                                    data.folder(),
+                                    told -> {});
+                        }
+                    });
+        }
+    }
+
+    /** The run prints the hints when it starts. */
+    private void checkEnvironment(Storage storage, Recipe opened) {
+        opened.parts().stream().filter(EnvironmentCheck::appliesTo).findFirst().ifPresent(part -> {
+            try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {
+                EpisodeRunner runner = EpisodeRunner.of(EnvironmentRecipe.of(recipe), code.environment(part));
+                ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+                OnExecutor.run(spark, new EnvironmentCheck(part, runner.environment(), model)::hints);
+            }
+        });
+    }
+
+    /** Deletes data snapshots, which would otherwise be reused even if another recipe wrote them. */
+    private void deleteData(Storage storage, RunFolder folder) {
+        storage.delete(folder.data());
+        storage.delete(folder.tables());
+        recipe.phases().stream()
+                .filter(PhaseRecipe::hasOwnTask)
+                .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));
+        recipe.allNodes().keySet().forEach(node -> storage.delete(folder.data(node)));
+    }
+
+    private Storage storage() {
+        return new Storage(spark.hadoopConfiguration());
+    }
+}

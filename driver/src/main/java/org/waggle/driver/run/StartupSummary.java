@@ -1,0 +1,141 @@
+package org.waggle.driver.run;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.AuxiliaryGeneration;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TrainingSignal;
+import org.waggle.common.storage.ExclusiveCreate;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.GuidedTraining;
+import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.phase.RewardHacking;
+import org.waggle.driver.phase.ServerLimits;
+import org.waggle.driver.phase.Validation;
+import org.waggle.driver.plan.Schedule;
+import org.waggle.driver.spark.OnExecutor;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.stage.BatchInvarianceStage;
+import org.waggle.driver.stage.DeterminismStage;
+import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.driver.stage.GpuStage;
+import org.waggle.driver.stage.Placement;
+import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.policy.ModelSpec;
+
+/** The summary printed when a run starts or resumes: its size and folder, and hints about its data and hardware. */
+record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, RunConsole screen) {
+    /**
+     * Runs the startup checks and prints the summary.
+     *
+     * @param finished number of completed steps
+     * @param isNextPart whether this process has just finished the preceding part of the run
+     */
+    void say(Session session, int finished, boolean isNextPart) {
+        screen.say(size(session, finished, isNextPart));
+        tellPlacement(session);
+        checkEnvironment(session.context(), finished);
+        showExamples(session, finished);
+        hint(ServerLimits.slotsHint(session.context()));
+        hint(RewardHacking.hint(session.context().recipe()));
+        hint(GuidedTraining.hint(session.context().recipe()));
+        SkippedRewards.hints(session.context().recipe()).forEach(this::hint);
+        new StoredCode(storage, folder).hints(recipe).forEach(this::hint);
+        hint(TemplateDateHint.told(session.context().recipe(), session.models()));
+        hint(EvaluationStage.fewer(session.context().recipe()));
+        hint(Validation.hint(session.context().recipe()));
+        if (finished == 0) {
+            new JudgePlan(recipe, storage).hints().forEach(this::hint);
+        }
+        warnOfSampling(session, finished);
+        hint(DeterminismStage.onExecutor(session.context()));
+    }
+
+    private void checkEnvironment(RunContext context, int finished) {
+        if (finished < recipe.totalSteps() && EnvironmentCheck.appliesTo(context.recipe())) {
+            context.describe("open the first episode");
+            EnvironmentCheck check = new EnvironmentCheck(
+                    context.recipe(),
+                    context.environment().orElseThrow(),
+                    context.specs().get(0));
+            OnExecutor.run(spark, check::hints).forEach(this::hint);
+        }
+    }
+
+    /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
+    private void showExamples(Session session, int finished) {
+        Recipe opened = session.context().recipe();
+        ModelSpec model = session.models().get(0).spec();
+        List<String> ahead = new Schedule(recipe)
+                .phasesAfter(finished).stream().map(PhaseRecipe::name).toList();
+        Set<Set<TrainingSignal>> shown = new HashSet<>();
+        for (PhaseRecipe phase : opened.phases()) {
+            if (!phase.hasOwnTask() && ahead.contains(phase.name()) && shown.add(phase.signals())) {
+                PhaseExamples.lines(
+                                session.context(),
+                                phase,
+                                opened.node(model.name()).task())
+                        .forEach(screen::say);
+            }
+        }
+    }
+
+    private void tellPlacement(Session session) {
+        String told = Placement.on(spark.getConf(), session.context().recipe()).told();
+        if (!SparkSessions.isOneProcess(spark.getConf())) {
+            screen.say(told);
+        }
+        storage.replace(folder.placement(), told.getBytes(StandardCharsets.UTF_8));
+        hint(storage.weakness(folder.root()));
+        hint(ExclusiveCreate.weakness(storage, folder.lease())
+                .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
+                .orElse(""));
+        String gpu = GpuStage.onExecutor(session.context());
+        if (!gpu.isEmpty()) {
+            screen.say(gpu);
+        }
+        hint(PrecisionStage.onExecutor(session.context()));
+    }
+
+    private void warnOfSampling(Session session, int finished) {
+        boolean samples = !recipe.evaluators().isEmpty()
+                || recipe.phases().stream().anyMatch(phase -> phase.sampling().isPresent());
+        if (samples
+                && finished < recipe.totalSteps()
+                && new AuxiliaryGeneration(session.context().recipe()).evaluatesOnExecutors()) {
+            hint(BatchInvarianceStage.onExecutor(session.context()));
+        }
+    }
+
+    void hint(String warning) {
+        if (!warning.isEmpty()) {
+            screen.say("hint: " + warning);
+        }
+    }
+
+    private String size(Session session, int finished, boolean isNextPart) {
+        String ui = spark.sc().uiWebUrl().isDefined()
+                ? ", Spark UI " + spark.sc().uiWebUrl().get()
+                : "";
+        return "%s: %s, %s %,d steps, folder %s%s"
+                .formatted(
+                        recipe.name(),
+                        ModelSpec.size(
+                                session.models().stream().map(Model::spec).toList()),
+                        finished == 0
+                                ? "all"
+                                : "%s after step %,d of".formatted(isNextPart ? "continuing" : "resuming", finished),
+                        recipe.totalSteps(),
+                        Storage.shown(folder.root()),
+                        ui);
+    }
+}

@@ -1,0 +1,55 @@
+package org.waggle.driver.state;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.executor.policy.ModelSpec;
+
+/**
+ * Splits the flat vectors of all nodes into shards. Shard {@code node · shards + i} is the i-th equal-sized slice of
+ * its node's vector; the last slices may be shorter or empty.
+ *
+ * @param parameters number of parameters of each node, [nodes]
+ * @param shards shards per node
+ */
+public record ShardLayout(long[] parameters, int shards) implements Serializable {
+    /** Splits each model into the given number of shards. */
+    public static ShardLayout of(List<ModelSpec> specs, int shards) {
+        return new ShardLayout(specs.stream().mapToLong(ModelSpec::parameters).toArray(), shards);
+    }
+
+    /** Node of a shard. */
+    public int node(int shard) {
+        return shard / shards;
+    }
+
+    /** Returns a shard's index within its node. */
+    public int inNode(int shard) {
+        return shard % shards;
+    }
+
+    /** The shards of a node. */
+    public Stream<Integer> shardsOf(int node) {
+        return IntStream.range(node * shards, (node + 1) * shards).boxed();
+    }
+
+    /** True for the first shard of a node. */
+    public boolean isFirst(int shard) {
+        return shard % shards == 0;
+    }
+
+    /** Index of the shard's first value in its node's vector. */
+    public long from(int shard) {
+        return Math.min(shard % shards * run(shard), parameters[node(shard)]);
+    }
+
+    /** Number of values of the shard. */
+    public int length(int shard) {
+        return Math.toIntExact(Math.min(from(shard) + run(shard), parameters[node(shard)]) - from(shard));
+    }
+
+    private long run(int shard) {
+        return (parameters[node(shard)] + shards - 1) / shards;
+    }
+}

@@ -1,0 +1,82 @@
+package org.waggle.driver.table;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.table.TableColumns.Resolved;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * The column whose completions are scored.
+ *
+ * @param inputs the columns to read, including this one
+ * @param path the column's name, spelled as in the role mapping
+ */
+record CompletionColumn(TableInputs inputs, String path) {
+    /**
+     * Resolves a column. It does not become a part of the prompt, whatever it is called.
+     *
+     * @throws RunException if it or the prompt column is missing or of another type
+     */
+    static CompletionColumn of(TableColumns table, InferenceModel model, String input, String reply) {
+        Resolved column = table.reply(reply);
+        TableInputs inputs = TableInputs.of(table, model, input);
+        if (column.below().isEmpty() && isInPrompt(inputs, input, column.path())) {
+            StructField[] rest = Stream.of(table.schema().fields())
+                    .filter(field -> !field.equals(column.field()))
+                    .toArray(StructField[]::new);
+            TableInputs others = TableInputs.of(new TableColumns(new StructType(rest), table.conf()), model, input);
+            inputs = new TableInputs(table, model, others.roles(), others.others());
+        }
+        String path = inputs.roles().values().stream()
+                .filter(name -> table.areSame(name, column.path()))
+                .findFirst()
+                .orElse(column.path());
+        return new CompletionColumn(inputs.with(path), path);
+    }
+
+    private static boolean isInPrompt(TableInputs inputs, String input, String column) {
+        Map<String, String> roles = inputs.roles();
+        // The prompt column may hold the completion: a conversation's last turn, or a whole document.
+        boolean mayBePrompt = !input.isEmpty() || RowTask.isPlainText(roles);
+        return !inputs.table().areSame(roles.getOrDefault(RowTask.ANSWER, ""), column)
+                && roles.entrySet().stream()
+                        .filter(role -> RowTask.isPromptPart(role.getKey())
+                                || (role.getKey().equals(RowTask.PROMPT) && !mayBePrompt))
+                        .anyMatch(role -> inputs.table().areSame(role.getValue(), column));
+    }
+
+    /**
+     * Returns {@code answer}, which is where generated completions are by default, or else the column that SFT would
+     * train on.
+     *
+     * @throws RunException if there is none
+     */
+    static String usual(TableInputs inputs) {
+        Map<String, String> roles = inputs.roles();
+        Optional<String> trained = Stream.of(RowTask.COMPLETION, RowTask.ANSWER, RowTask.MESSAGES)
+                .flatMap(role -> Stream.ofNullable(roles.get(role)))
+                .filter(column -> !column.equalsIgnoreCase(RowTask.PROMPT))
+                .findFirst()
+                .or(() -> Optional.of(inputs.prompt()).filter(column -> RowTask.isPlainText(roles)));
+        if (inputs.table().has(RowTask.ANSWER)) {
+            trained.filter(column -> !inputs.table().areSame(column, RowTask.ANSWER))
+                    .ifPresent(column -> InferenceHints.print(
+                            "the column answer is scored, but training would read %s (name one with reply=)"
+                                    .formatted(column)));
+            return RowTask.ANSWER;
+        }
+        return trained.orElseThrow(() -> RunException.input(
+                "Cannot infer which column to score: the table has %s (name it with reply=)",
+                String.join(", ", inputs.table().schema().fieldNames())));
+    }
+
+    /** Whether each value is a document that has no prompt. */
+    boolean isDocument() {
+        return RowTask.isPlainText(inputs.roles()) && path.equals(inputs.prompt());
+    }
+}

@@ -1,0 +1,70 @@
+package org.waggle.driver.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.dataset.format.InferenceRows;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.table.RowsWithColumns.Input;
+import org.waggle.driver.table.RowsWithColumns.Result;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.gradient.CompletionEncoder;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * Sums the log-probabilities of each row's completion, including the token that ends it.
+ *
+ * @param prompts builds a row's prompt
+ * @param reply column of the completions
+ * @param isDocument whether the prompt itself is scored, from its second token on
+ */
+record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocument) implements RowsWithColumns.Work {
+    @Override
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+        return rows.stream().map(row -> List.of(of(policy, row.values()))).toList();
+    }
+
+    /** One row at a time, as rounding would depend on the rest of a batch. */
+    private Result of(OpenPolicy policy, JsonNode row) {
+        TrainingSequence sequence;
+        try {
+            sequence = sequence(policy, row);
+        } catch (BadRow | RunException e) {
+            return Result.none(String.valueOf(e.getMessage()));
+        }
+        int most = policy.spec().shape().maxPositions();
+        if (sequence.promptTokens().length == 0 || sequence.totalLength() > most) {
+            return Result.none("%d + %d tokens (must be at least 1 and at most %d in total)"
+                    .formatted(sequence.promptTokens().length, sequence.tokens().length, most));
+        }
+        TokenBatch batch =
+                TokenBatch.of(List.of(new TokenBatch.Family(sequence.promptTokens(), List.of(sequence.tokens()))));
+        float[] logp = policy.policy().score(batch, 1).logp();
+        double sum = 0;
+        for (int token = 0; token < logp.length; token++) {
+            sum += sequence.trained()[token] ? logp[token] : 0;
+        }
+        return Double.isFinite(sum) ? Result.of(sum) : Result.none("a log-probability is not finite");
+    }
+
+    private TrainingSequence sequence(OpenPolicy policy, JsonNode row) throws BadRow {
+        CompletionEncoder replies = new CompletionEncoder(policy.prompts());
+        if (isDocument) {
+            Problem read = prompts.problem(row);
+            if (read.prompt().isBlank()) {
+                throw new BadRow("no text");
+            }
+            TextLimit.require(policy, read, "");
+            Map<String, String> whole = Map.of(ReservedExtra.TRAINED, ReservedExtra.WHOLE_TEXT);
+            return replies.conversation(new Problem(read.id(), read.prompt(), "", whole), "");
+        }
+        InferenceRows.Reply completion = prompts.reply(row, reply);
+        TextLimit.require(policy, completion.problem(), completion.text());
+        policy.prompts().validate(completion.problem());
+        return replies.reply(completion.problem(), completion.text());
+    }
+}

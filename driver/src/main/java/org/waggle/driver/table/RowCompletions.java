@@ -1,0 +1,21 @@
+package org.waggle.driver.table;
+
+import java.util.List;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.driver.table.RowsWithColumns.Input;
+import org.waggle.driver.table.RowsWithColumns.Result;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.rollout.CollectedRollout;
+
+/** Generates the completions of each row. */
+record RowCompletions(Requests requests, SamplingSettings settings) implements RowsWithColumns.Work {
+    @Override
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+        return requests.sampled(
+                policy,
+                rows,
+                request -> settings.maxTokens(),
+                valid -> CollectedRollout.of(policy, valid, settings, slots, session -> session),
+                completion -> Result.of(completion.text()));
+    }
+}

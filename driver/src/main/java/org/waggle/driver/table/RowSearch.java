@@ -1,0 +1,85 @@
+package org.waggle.driver.table;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.spi.Sampler.Request;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.table.RowsWithColumns.Input;
+import org.waggle.driver.table.RowsWithColumns.Result;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.prompt.ForcedText;
+import org.waggle.executor.score.SamplerRunner;
+import org.waggle.executor.task.RowTask;
+
+/** Generates the completions of each row with a sampler of the user's choice. */
+record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithColumns.Work {
+    @Override
+    public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {
+        Map<Integer, Sampler> byLastToken = new HashMap<>();
+        Function<Request, Sampler> fitted = request -> byLastToken.computeIfAbsent(
+                request.prompt().length == 0 ? -1 : request.prompt()[request.prompt().length - 1],
+                token -> runner.samplerFor(new ForcedText(policy.prompts()), request.problem()));
+        return requests.sampled(
+                policy,
+                rows,
+                request -> {
+                    validateRewards(request);
+                    return fitted.apply(request).settings().maxTokens();
+                },
+                valid -> run(policy, valid, fitted, slots),
+                completion -> Result.of(completion.text()));
+    }
+
+    /** Returns the name of a reward that cannot do without the reference answer, if there is one. */
+    static Optional<String> needingAnswer(RequiredColumns needs) {
+        return rewards(needs).entrySet().stream()
+                .filter(reward -> reward.getValue().neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER)))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private static Map<String, Reward> rewards(RequiredColumns needs) {
+        return needs.consumers().train().rewards();
+    }
+
+    /** A reward that failed later would abort the job for one row. */
+    private void validateRewards(Request request) throws BadRow {
+        Optional<String> needing =
+                request.problem().answer().isBlank() ? needingAnswer(requests.needs()) : Optional.empty();
+        if (needing.isPresent()) {
+            throw new BadRow("no reference answer (the reward %s needs it)", needing.get());
+        }
+        rewards(requests.needs()).values().forEach(reward -> reward.validate(request.problem()));
+    }
+
+    /** Runs the requests that share a sampler together, and returns [requests][samples]. */
+    private List<List<Completion>> run(
+            OpenPolicy policy, List<Request> valid, Function<Request, Sampler> fitted, int slots) {
+        Map<Sampler, List<Integer>> indices = new LinkedHashMap<>();
+        for (int i = 0; i < valid.size(); i++) {
+            indices.computeIfAbsent(fitted.apply(valid.get(i)), sampler -> new ArrayList<>())
+                    .add(i);
+        }
+        List<List<Completion>> completions = new ArrayList<>(Collections.nCopies(valid.size(), List.of()));
+        indices.forEach((sampler, own) -> {
+            List<Group> groups = new SamplerRunner(sampler, runner.scorer())
+                    .run(policy, own.stream().map(valid::get).toList(), slots);
+            for (int i = 0; i < own.size(); i++) {
+                completions.set(own.get(i), groups.get(i).completions());
+            }
+        });
+        return completions;
+    }
+}

@@ -1,0 +1,36 @@
+package org.waggle.driver.track;
+
+import java.util.Collection;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Describes the events that a tracker has not received. */
+final class UnsentEvents {
+    private UnsentEvents() {}
+
+    /** Returns a text such as {@code steps 12 to 40, samples, the model}; empty if nothing is unsent. */
+    static String text(Collection<TrackerEvent> parcels) {
+        Set<String> parts = new LinkedHashSet<>();
+        IntSummaryStatistics steps = parcels.stream()
+                .filter(TrackerEvent.Numbers.class::isInstance)
+                .mapToInt(parcel -> ((TrackerEvent.Numbers) parcel).step().number())
+                .summaryStatistics();
+        if (steps.getCount() > 0) {
+            parts.add(
+                    steps.getCount() == 1
+                            ? "step " + steps.getMin()
+                            : "steps %d to %d".formatted(steps.getMin(), steps.getMax()));
+        }
+        for (TrackerEvent parcel : parcels) {
+            if (parcel instanceof TrackerEvent.Samples) {
+                parts.add("samples");
+            } else if (parcel instanceof TrackerEvent.Model) {
+                parts.add("the model");
+            } else if (parcel instanceof TrackerEvent.End) {
+                parts.add("the final status");
+            }
+        }
+        return String.join(", ", parts);
+    }
+}

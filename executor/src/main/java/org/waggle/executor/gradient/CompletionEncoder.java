@@ -1,0 +1,92 @@
+package org.waggle.executor.gradient;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.waggle.common.data.Preference;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.tokenizer.LengthLimit;
+import org.waggle.executor.tokenizer.MaskedTokens;
+import org.waggle.executor.tokenizer.Passage;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * Tokenizes dataset completions into training sequences, each terminated as the model would end it. Advantages are 1,
+ * and old log-probabilities 0.
+ *
+ * @param prompts the model's prompt format and tokenizer
+ */
+public record CompletionEncoder(Prompts prompts) {
+    /** Returns a sequence in which every token of the completion is trained. */
+    public TrainingSequence reply(Problem problem, String text) {
+        return sequence(prompts.reply(problem, text));
+    }
+
+    /** Returns a sequence that trains on the completion and the earlier assistant turns, and masks the other turns. */
+    public TrainingSequence conversation(Problem problem, String text) {
+        return truncated(problem, prompts.conversation(problem, text));
+    }
+
+    /** Returns the sequences of an SFT example: several if it is a pack of rows. */
+    public List<TrainingSequence> demonstration(Problem problem, String text) {
+        List<TrainingSequence> stored = stored(problem);
+        return stored.isEmpty() ? List.of(conversation(problem, text)) : stored;
+    }
+
+    /** Returns the chosen and the rejected sequence of a pair. */
+    public List<TrainingSequence> pair(Problem problem, Preference preference) {
+        List<TrainingSequence> stored = stored(problem);
+        if (!stored.isEmpty()) {
+            return stored;
+        }
+        return List.of(
+                side(ReservedExtra.side(problem, ReservedExtra.CHOSEN), preference.chosen()),
+                side(ReservedExtra.side(problem, ReservedExtra.REJECTED), preference.rejected()));
+    }
+
+    private TrainingSequence side(Problem problem, String text) {
+        List<Passage> passages = new ArrayList<>(prompts.reply(problem, text));
+        if (problem.extra().containsKey(ReservedExtra.TEMPLATE_TAIL)) {
+            passages.add(new Passage(passages.remove(passages.size() - 1).tokens(), true));
+        }
+        return truncated(problem, passages);
+    }
+
+    private List<TrainingSequence> stored(Problem problem) {
+        return MaskedTokens.storedIn(problem).stream()
+                .map(tokens -> prompts.scored(tokens)
+                        .map(CompletionEncoder::sequence)
+                        .orElseGet(() -> sequence(tokens, tokens.firstTrained())))
+                .toList();
+    }
+
+    private static TrainingSequence truncated(Problem problem, List<Passage> passages) {
+        return LengthLimit.of(problem)
+                .map(limit -> limit.cut(upToLastTrained(passages)))
+                .map(tokens -> sequence(tokens, tokens.firstTrained()))
+                .orElseGet(() -> sequence(passages));
+    }
+
+    private static MaskedTokens upToLastTrained(List<Passage> passages) {
+        int end = passages.size();
+        while (!passages.get(end - 1).said()) {
+            end--;
+        }
+        return MaskedTokens.of(passages.subList(0, end));
+    }
+
+    /** The first passage is the prompt. */
+    private static TrainingSequence sequence(List<Passage> passages) {
+        return sequence(upToLastTrained(passages), passages.get(0).tokens().length);
+    }
+
+    private static TrainingSequence sequence(MaskedTokens all, int promptTokens) {
+        MaskedTokens rest = all.slice(promptTokens, all.length());
+        float[] ones = new float[rest.length()];
+        Arrays.fill(ones, 1);
+        return new TrainingSequence(
+                Arrays.copyOf(all.ids(), promptTokens), rest.ids(), new float[rest.length()], ones, rest.mask());
+    }
+}

@@ -1,0 +1,6 @@
+package org.waggle.executor.jinja;
+
+/** Python's {@code NoneValue}. */
+enum NoneValue {
+    NONE
+}

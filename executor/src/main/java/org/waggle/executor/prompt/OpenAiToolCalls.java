@@ -1,0 +1,145 @@
+package org.waggle.executor.prompt;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+
+/** Converts tool calls from OpenAI's wire format to the form that chat templates expect. */
+final class OpenAiToolCalls {
+    static final String CALLS = "tool_calls";
+    static final String TOOLS = "tools";
+    static final String ARGUMENTS = "arguments";
+    static final String NAME = "name";
+
+    private static final String FUNCTION = "function";
+    private static final String LEGACY_CALL = "function_call";
+    private static final String MESSAGES = "messages";
+    private static final ObjectReader JSON =
+            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private OpenAiToolCalls() {}
+
+    /**
+     * Normalizes a chat in place. Arguments that are not a JSON object stay as they are; {@link #validate} reports
+     * them.
+     *
+     * @param render the chat template, which decides whether arguments are parsed
+     */
+    static ObjectNode normalize(ObjectNode chat, Function<ObjectNode, String> render) {
+        removeIfEmpty(chat, TOOLS);
+        for (JsonNode message : chat.path(MESSAGES)) {
+            if (message instanceof ObjectNode object) {
+                removeIfEmpty(object, CALLS);
+                modernize(object);
+            }
+        }
+        List<ObjectNode> encoded = functions(chat).stream()
+                .filter(function -> function.path(ARGUMENTS).isTextual())
+                .toList();
+        if (!encoded.isEmpty() && takesObjects(chat, render)) {
+            encoded.forEach(function -> function.set(ARGUMENTS, parsed(function.path(ARGUMENTS))));
+        }
+        return chat;
+    }
+
+    /** Llama 3's template tests whether these keys exist, not whether they hold anything. */
+    private static void removeIfEmpty(ObjectNode object, String key) {
+        if (object.path(key).isArray() && object.path(key).isEmpty()) {
+            object.remove(key);
+        }
+    }
+
+    private static void modernize(ObjectNode message) {
+        if (message.hasNonNull(LEGACY_CALL) && !message.hasNonNull(CALLS)) {
+            message.putArray(CALLS).addObject().put("type", FUNCTION).set(FUNCTION, message.remove(LEGACY_CALL));
+        }
+        // OpenAI's calls have null content, which many templates cannot concatenate.
+        if (message.hasNonNull(CALLS) && !message.hasNonNull("content")) {
+            message.put("content", "");
+        }
+        if (message.path("role").asText().equals(FUNCTION)) {
+            message.put("role", "tool");
+        }
+    }
+
+    /**
+     * Some templates, such as DeepSeek's, paste arguments as text: an object fails there or prints as a Python dict.
+     */
+    private static boolean takesObjects(ObjectNode chat, Function<ObjectNode, String> render) {
+        ObjectNode probe = chat.deepCopy();
+        functions(probe).forEach(function -> function.putObject(ARGUMENTS).put("waggle_probe", "x"));
+        try {
+            return !render.apply(probe).contains("{'waggle_probe'");
+        } catch (RunException e) {
+            return false;
+        }
+    }
+
+    private static JsonNode parsed(JsonNode arguments) {
+        if (!arguments.isTextual()) {
+            return arguments;
+        }
+        try {
+            String text = arguments.textValue();
+            return JSON.readTree(text.isBlank() ? "{}" : text) instanceof ObjectNode object ? object : arguments;
+        } catch (JsonProcessingException e) {
+            return arguments;
+        }
+    }
+
+    /** Returns the objects that hold the name and arguments of each call in a chat; not copies. */
+    static List<ObjectNode> functions(ObjectNode chat) {
+        List<ObjectNode> functions = new ArrayList<>();
+        for (JsonNode message : chat.path(MESSAGES)) {
+            for (JsonNode call : message.path(CALLS)) {
+                if (Chats.function(call) instanceof ObjectNode function) {
+                    functions.add(function);
+                }
+            }
+        }
+        return functions;
+    }
+
+    /** Whether a message is a tool's result. */
+    static boolean isResult(JsonNode message) {
+        return Set.of("tool", "ipython").contains(message.path("role").asText());
+    }
+
+    /**
+     * Validates the calls of a message.
+     *
+     * @param number of the message, from 1
+     */
+    static void validate(JsonNode message, int number) {
+        if (message.hasNonNull(CALLS) && !message.get(CALLS).isArray()) {
+            throw RunException.input(
+                    "Invalid tool_calls of message %d: %s (must be a list)", number, shown(message.get(CALLS)));
+        }
+        for (JsonNode call : message.path(CALLS)) {
+            JsonNode function = Chats.function(call);
+            if (!function.path(NAME).isTextual()) {
+                throw RunException.input("Invalid tool call of message %d: %s (must have a name)", number, shown(call));
+            }
+            if (function.hasNonNull(ARGUMENTS)
+                    && !parsed(function.get(ARGUMENTS)).isObject()) {
+                throw RunException.input(
+                        "Invalid tool call arguments of message %d: %s (must be a JSON object)",
+                        number, shown(function.get(ARGUMENTS)));
+            }
+        }
+    }
+
+    private static String shown(JsonNode value) {
+        return OneLine.of(value.toString());
+    }
+}

@@ -1,0 +1,98 @@
+package org.waggle.executor.reward.external;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Attachment;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/** Encodes a group as JSON for external rewards: {@code prompts}, {@code completions}, and a list for each column. */
+final class RewardRequest {
+    private static final String PROMPTS = "prompts";
+    private static final String COMPLETIONS = "completions";
+    private static final String OUTPUTS = "outputs";
+    private static final String ANSWER = "answer";
+
+    private RewardRequest() {}
+
+    /** Returns a list per column, with an entry per completion. The problem's values are repeated. */
+    static ObjectNode of(Group group) {
+        return of(group, Set.of());
+    }
+
+    /**
+     * The same, with a list of nulls for each column that the problem lacks.
+     *
+     * @param names of columns that another problem may have
+     */
+    static ObjectNode of(Group group, Set<String> names) {
+        ObjectNode columns = JsonNodeFactory.instance.objectNode();
+        names.forEach(name -> fill(columns, name, group, completion -> null));
+        group.problem().extra().forEach((name, value) -> {
+            if (!ReservedExtra.KEYS.contains(name)) {
+                fill(columns, name, group, completion -> value);
+            }
+        });
+        String answer = group.problem().answer();
+        if (!answer.isEmpty() || !names.contains(ANSWER)) {
+            fill(columns, ANSWER, group, completion -> answer);
+        }
+        fill(columns, PROMPTS, group, completion -> group.problem().prompt());
+        fill(columns, COMPLETIONS, group, Completion::text);
+        if (hasOutputs(group)) {
+            fill(
+                    columns,
+                    OUTPUTS,
+                    group,
+                    completion -> completion.output().map(Attachment::uri).orElse(null));
+        }
+        return columns;
+    }
+
+    /** Returns whether the column {@code outputs} holds the completions' outputs, and is not the dataset's own. */
+    static boolean hasOutputs(Group group) {
+        return group.completions().stream()
+                .anyMatch(completion -> completion.output().isPresent());
+    }
+
+    /** Returns the dataset's own columns with their JSON types, each repeated for every completion. */
+    static ObjectNode typed(Group group) {
+        return typed(group.problem(), group.size());
+    }
+
+    private static ObjectNode typed(Problem problem, int size) {
+        ObjectNode columns = JsonNodeFactory.instance.objectNode();
+        ReservedExtra.json(problem, ReservedExtra.COLUMNS)
+                .properties()
+                .forEach(column ->
+                        columns.putArray(column.getKey()).addAll(Collections.nCopies(size, column.getValue())));
+        return columns;
+    }
+
+    /** Returns a problem's columns in the layout of a reward request, as single-element lists. */
+    static ObjectNode row(Problem problem) {
+        ObjectNode row = JsonNodeFactory.instance.objectNode();
+        row.put("row", problem.extra().getOrDefault(ReservedExtra.ROW, "{}"));
+        ObjectNode text = row.putObject("text");
+        problem.extra().entrySet().stream()
+                .filter(column -> !ReservedExtra.KEYS.contains(column.getKey()))
+                .forEach(column -> text.putArray(column.getKey()).add(column.getValue()));
+        if (!problem.answer().isEmpty()) {
+            text.putArray(ANSWER).add(problem.answer());
+        }
+        return row.set("typed", typed(problem, 1));
+    }
+
+    private static void fill(
+            ObjectNode columns, String name, Group group, Function<Completion, @Nullable String> value) {
+        ArrayNode column = columns.putArray(name);
+        group.completions().forEach(completion -> column.add(value.apply(completion)));
+    }
+}

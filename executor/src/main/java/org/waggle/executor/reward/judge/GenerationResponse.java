@@ -1,0 +1,27 @@
+package org.waggle.executor.reward.judge;
+
+/**
+ * A language model's response.
+ *
+ * @param text the generated text; may be empty
+ * @param flaw user-facing reason why the response is unusable; empty if it is usable
+ */
+record GenerationResponse(String text, String flaw) {
+    private static final String THOUGHT = "</think>";
+
+    /** Returns a response, marked unusable if it was truncated: its last line is then not a verdict. */
+    static GenerationResponse of(String text, boolean isCut, int maxTokens) {
+        return new GenerationResponse(
+                text,
+                isCut
+                        ? "Cannot read the judge's verdict: its response was truncated after %d tokens (raise sampling.max-tokens)"
+                                .formatted(maxTokens)
+                        : "");
+    }
+
+    /** Returns the text after any reasoning block. */
+    String said() {
+        int thought = text.lastIndexOf(THOUGHT);
+        return (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();
+    }
+}

@@ -1,0 +1,41 @@
+package org.waggle.executor.reward.judge;
+
+import java.util.Locale;
+
+/** What an LLM judge is instructed to write before its verdict. */
+public enum JudgeReasoning {
+    /** A few sentences. */
+    BRIEF,
+    /** Weighted principles for this problem, then a critique by them (DeepSeek-GRM, arXiv:2504.02495). */
+    PRINCIPLES,
+    /** Scores by dimension in think tags; the verdict in answer tags (UnifiedReward-Think, arXiv:2505.03318). */
+    THINK;
+
+    /** Returns the instruction that ends the judge's prompt. */
+    String instruction(VerdictLine line) {
+        return switch (this) {
+            case BRIEF -> "Say why in a few sentences. " + line.wanted();
+            case PRINCIPLES ->
+                "After \"Principles:\", list the principles that matter for this problem, each with a weight. After"
+                        + " \"Critique:\", assess each reply by them. " + line.wanted();
+            case THINK ->
+                "Between <think> and </think>, choose the dimensions that matter, score each reply from 1 to 10 on"
+                        + " each of them, and add up its scores. Then write, between <answer> and </answer>, only "
+                        + line.content();
+        };
+    }
+
+    /** Whether a response has the requested structure. A chat template may have opened the think tag. */
+    boolean isFollowedBy(GenerationResponse reply) {
+        String text = reply.text();
+        return switch (this) {
+            case BRIEF -> true;
+            case PRINCIPLES -> text.toLowerCase(Locale.ROOT).contains("principles");
+            case THINK ->
+                text.contains("</think>")
+                        && text.indexOf("</think>") == text.lastIndexOf("</think>")
+                        && reply.said().startsWith("<answer>")
+                        && reply.said().endsWith("</answer>");
+        };
+    }
+}

@@ -1,0 +1,35 @@
+package org.waggle.executor.rollout;
+
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.Prompts;
+
+/**
+ * Checks that a prompt leaves room for the completion within the model's context length.
+ *
+ * @param settings gives the maximum completion length
+ */
+public record ContextLengthCheck(ModelSpec model, SamplingSettings settings) {
+    /**
+     * Returns the token ids of a problem's prompt, [prompt tokens].
+     *
+     * @throws RunException if the prompt is empty or too long
+     */
+    public int[] tokens(Prompts prompts, Problem problem) {
+        int[] prompt = prompts.tokens(problem);
+        model.media().ifPresent(media -> {
+            media.validate(settings);
+            media.validate(prompt);
+        });
+        int longest = model.shape().maxPositions();
+        int drawn = settings.maxTokens();
+        if (prompt.length == 0 || prompt.length + drawn > longest) {
+            throw RunException.input(
+                    "Invalid prompt: %d tokens of problem %s (must be 1 to the context length %d minus max-tokens %d)",
+                    prompt.length, problem.id(), longest, drawn);
+        }
+        return prompt;
+    }
+}

@@ -1,0 +1,64 @@
+package org.waggle.executor.score;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Scores;
+import org.waggle.common.spi.Reward;
+import org.waggle.common.spi.StepContext;
+import org.waggle.executor.reward.external.TrlReward;
+
+/**
+ * Skips a reward that compares with the ground truth on problems that have none, as if it returned None in TRL.
+ *
+ * @param reward needs the answer and no other column
+ */
+public record GroundTruthOnly(Reward reward) implements Reward {
+    /**
+     * Wraps the rewards that need an answer if a TRL function is among the others; otherwise a missing answer stays an
+     * error.
+     */
+    public static SortedMap<String, Reward> wrap(Map<String, Reward> rewards) {
+        SortedMap<String, Reward> wrapped = new TreeMap<>(rewards);
+        if (TrlReward.isIn(rewards)) {
+            wrapped.replaceAll((name, reward) ->
+                    reward.neededColumns(Set.of()).equals(Set.of("answer")) ? new GroundTruthOnly(reward) : reward);
+        }
+        return wrapped;
+    }
+
+    @Override
+    public Scores score(Group group, StepContext context) {
+        return group.problem().answer().isBlank() ? Scores.notApplicable(group.size()) : reward.score(group, context);
+    }
+
+    @Override
+    public void validate(Problem problem) {
+        if (!problem.answer().isBlank()) {
+            reward.validate(problem);
+        }
+    }
+
+    @Override
+    public Set<String> neededColumns(Set<String> columns) {
+        return Set.of();
+    }
+
+    @Override
+    public boolean hasTimeLimit() {
+        return reward.hasTimeLimit();
+    }
+
+    @Override
+    public int concurrentGroups() {
+        return reward.concurrentGroups();
+    }
+
+    @Override
+    public boolean judgesAlone() {
+        return reward.judgesAlone();
+    }
+}

@@ -1,9 +1,0 @@
-package org.waggle.executor.task;
-
-/** The action for unusable rows. */
-public enum Unfit {
-    /** Skips and counts them. */
-    DROP,
-    /** Fails the command with an error that identifies the first one. */
-    REFUSE
-}

@@ -1,0 +1,34 @@
+package org.waggle.flow.denoise;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.waggle.flow.network.Batching;
+
+/**
+ * Queries without repetitions, so that paths with a common prefix share its evaluations.
+ *
+ * @param distinct in the order of their first occurrence
+ * @param indices where each of the original queries is among them
+ */
+public record DistinctInputs(List<DenoiserInput> distinct, int[] indices) {
+    /** Removes the repetitions. */
+    public static DistinctInputs of(List<DenoiserInput> queries) {
+        Map<Object, Integer> seen = new HashMap<>();
+        List<DenoiserInput> distinct = new ArrayList<>();
+        int[] indices = new int[queries.size()];
+        for (int i = 0; i < indices.length; i++) {
+            indices[i] = seen.computeIfAbsent(queries.get(i).key(), key -> distinct.size());
+            if (indices[i] == distinct.size()) {
+                distinct.add(queries.get(i));
+            }
+        }
+        return new DistinctInputs(distinct, indices);
+    }
+
+    /** Returns the predictions for the distinct queries, computed in batches of at most a size. */
+    public float[][] predict(Denoiser denoiser, int batchSize) {
+        return Batching.map(distinct.size(), batchSize, (from, to) -> denoiser.predict(distinct.subList(from, to)));
+    }
+}

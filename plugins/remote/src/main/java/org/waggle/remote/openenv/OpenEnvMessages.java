@@ -1,0 +1,115 @@
+package org.waggle.remote.openenv;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.waggle.common.data.Observation;
+import org.waggle.common.data.Outcome;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+
+/** Converts turns to OpenEnv's actions, and its responses to outcomes. */
+record OpenEnvMessages(OpenEnv settings) {
+    private static final String DATA = "data";
+    static final String REWARD = "reward";
+
+    /** Returns the action for a turn's text; empty if it should be a JSON object and is not. */
+    Optional<ObjectNode> action(String text) {
+        if (!settings.actionField().isEmpty()) {
+            return Optional.of(JsonNodeFactory.instance.objectNode().put(settings.actionField(), text));
+        }
+        try {
+            return Json.parse(text) instanceof ObjectNode action ? Optional.of(action) : Optional.empty();
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the text of the response to a reset. */
+    String firstObservation(JsonNode response) {
+        return text(result("reset", response));
+    }
+
+    /** Returns the errors of an action as an observation, unless the recipe erred. */
+    Outcome outcome(ValidationErrors rejection) {
+        if (settings.actionField().isEmpty() || rejection.concernsOnly(settings.actionField())) {
+            return rejected(settings.service().redact(rejection.describe()));
+        }
+        throw failure("step failed: ", rejection.describe() + " (compare action-field with the server's /schema)");
+    }
+
+    /** Returns the outcome of a step whose action the server has accepted. */
+    Outcome outcome(JsonNode response) {
+        JsonNode result = result("step", response);
+        boolean done = result.path("done").asBoolean();
+        String text = text(result);
+        List<Observation> observations = done && text.isEmpty() ? List.of() : List.of(Observation.user(text));
+        return new Outcome(observations, rewards(result), done, false);
+    }
+
+    static Outcome rejected(String reason) {
+        return Outcome.of(List.of(new Observation("user", "", "Error: " + reason, true)));
+    }
+
+    /**
+     * Returns the data of a response, with its observation.
+     *
+     * @throws RunException if the response is an error
+     */
+    JsonNode result(String request, JsonNode response) {
+        ValidationErrors rejection = ValidationErrors.of(response);
+        if (!rejection.errors().isEmpty()) {
+            throw failure(request + " failed: a value in the environment is invalid: ", rejection.describe());
+        }
+        if (ValidationErrors.isUnreportable(response)) {
+            throw failure(
+                    request + " failed: a validator of the environment or of the whole action raised an exception"
+                            + " that the server cannot report (raise PydanticCustomError in it): ",
+                    response.path(DATA).path("message").asText());
+        }
+        if (!OpenEnvSession.errorCode(response).isEmpty()) {
+            throw failure(
+                    request + " failed: ", response.path(DATA).path("message").asText());
+        }
+        if (!response.path(DATA).path("observation").isObject()) {
+            throw failure("the response to %s has no observation: ".formatted(request), response);
+        }
+        return response.path(DATA);
+    }
+
+    private String text(JsonNode result) {
+        ObjectNode observation = (ObjectNode) result.path("observation");
+        if (settings.observationField().isEmpty()) {
+            return observation.deepCopy().without("metadata").toString();
+        }
+        JsonNode field = observation.at("/" + settings.observationField().replace('.', '/'));
+        if (field.isMissingNode()) {
+            throw failure(
+                    "the observation has no %s (observation-field); its fields are "
+                            .formatted(settings.observationField()),
+                    observation.properties().stream().map(Map.Entry::getKey).collect(Collectors.joining(", ")));
+        }
+        return field.isContainerNode() ? field.toString() : field.asText("");
+    }
+
+    Map<String, Double> rewards(JsonNode result) {
+        JsonNode reward = result.path(REWARD);
+        if (reward.isNumber() || reward.isBoolean()) {
+            return Map.of(REWARD, reward.asDouble());
+        }
+        if (reward.isNull() || reward.isMissingNode()) {
+            return Map.of();
+        }
+        throw failure("the reward is not a number: ", reward);
+    }
+
+    RunException failure(String reason, Object fromServer) {
+        return OpenEnvSession.failure(
+                settings.service(), reason + settings.service().excerpt(fromServer.toString()));
+    }
+}

@@ -1,0 +1,73 @@
+package org.waggle.remote.openenv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.waggle.common.storage.Json;
+
+/**
+ * Pydantic's validation errors in a response. The server reports those of an action and those that the environment
+ * causes in its own code alike.
+ *
+ * @param errors each with {@code loc}, {@code type}, {@code msg} and {@code input}; empty for any other response
+ */
+record ValidationErrors(List<JsonNode> errors) {
+    private static final String METADATA = "metadata";
+
+    static ValidationErrors of(JsonNode response) {
+        return new ValidationErrors(
+                OpenEnvSession.errorCode(response).equals("VALIDATION_ERROR")
+                        ? Json.elements(response.path("data").path("errors")).toList()
+                        : List.of());
+    }
+
+    /** Returns an action with metadata of a wrong type, which the server validates but never runs. */
+    static ObjectNode unrunnable(ObjectNode action) {
+        return action.deepCopy().put(METADATA, 0);
+    }
+
+    /** Returns whether these, the errors of an {@link #unrunnable} action, show faults of the action itself. */
+    boolean goesBeyondMetadata() {
+        long ofMetadata = errors.stream()
+                .filter(error -> error.path("loc").path(0).asText().equals(METADATA))
+                .count();
+        return ofMetadata > 0 && ofMetadata < errors.size();
+    }
+
+    /** Returns whether the server closed the session because it could not report a validator's exception. */
+    static boolean isUnreportable(JsonNode response) {
+        return OpenEnvSession.errorCode(response).equals("SESSION_ERROR")
+                && response.path("data").path("message").asText().contains("Unable to serialize");
+    }
+
+    /** Returns whether there are errors, and all of them quote a part of the action as their input. */
+    boolean quotes(ObjectNode action) {
+        return !errors.isEmpty() && errors.stream().allMatch(error -> quotes(error, action));
+    }
+
+    /** A missing field's input is the object around it, and a location may also name the members of a union. */
+    private static boolean quotes(JsonNode error, ObjectNode action) {
+        JsonNode part = action;
+        for (JsonNode key : error.path("loc")) {
+            JsonNode inner = key.isInt() ? part.path(key.asInt()) : part.path(key.asText());
+            part = inner.isMissingNode() ? part : inner;
+        }
+        return !error.has("input") || error.get("input").equals(part);
+    }
+
+    /** Returns whether all errors concern the value of one field, and not its name. */
+    boolean concernsOnly(String field) {
+        return errors.stream()
+                .allMatch(error -> error.path("loc").path(0).asText(field).equals(field)
+                        && !error.path("type").asText().equals("extra_forbidden"));
+    }
+
+    String describe() {
+        return errors.stream()
+                .map(error ->
+                        Json.elements(error.path("loc")).map(JsonNode::asText).collect(Collectors.joining(".")) + ": "
+                                + error.path("msg").asText())
+                .collect(Collectors.joining("; "));
+    }
+}
