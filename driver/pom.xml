@@ -52,4 +52,17 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <!-- Takes the place of the next one: without tests there is no such jar. -->
+    <profile><id>quick</id></profile>
+    <!-- The executor's test fixtures. -->
+    <profile>
+      <id>fixtures</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <dependencies>
+        <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

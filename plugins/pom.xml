@@ -16,6 +16,7 @@
     <module>gym</module>
     <module>ml</module>
     <module>remote</module>
+    <module>research</module>
     <module>search</module>
     <module>sql</module>
     <module>testbeds</module>
@@ -30,6 +31,7 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-research</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-search</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version></dependency>

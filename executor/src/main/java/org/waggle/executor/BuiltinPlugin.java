@@ -15,33 +15,22 @@ import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
 import org.waggle.executor.advantage.BatchMean;
 import org.waggle.executor.advantage.ConstantBaseline;
-import org.waggle.executor.advantage.ExponentialReward;
 import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.advantage.GroupMean;
-import org.waggle.executor.advantage.InformativeTokens;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
 import org.waggle.executor.advantage.RunningMean;
-import org.waggle.executor.advantage.SignWeighted;
 import org.waggle.executor.advantage.TopEntropyTokens;
-import org.waggle.executor.allocator.AdaptiveSampling;
 import org.waggle.executor.allocator.DynamicSampling;
 import org.waggle.executor.allocator.Fixed;
-import org.waggle.executor.allocator.GradientVariance;
-import org.waggle.executor.composer.CosineLength;
-import org.waggle.executor.composer.DirectionalSum;
 import org.waggle.executor.composer.Gated;
-import org.waggle.executor.composer.GatedByPriority;
-import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.episode.JavaEnvironment;
 import org.waggle.executor.evaluator.AllRewards;
-import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
-import org.waggle.executor.evaluator.ContaminationAudit;
 import org.waggle.executor.evaluator.Drift;
 import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.evaluator.MajorityAtK;
@@ -49,26 +38,20 @@ import org.waggle.executor.evaluator.MeanScore;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.RewardAccuracy;
 import org.waggle.executor.objective.ActorCritic;
-import org.waggle.executor.objective.AdaptiveEntropyBonus;
 import org.waggle.executor.objective.BinaryCrossEntropy;
 import org.waggle.executor.objective.BradleyTerry;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
-import org.waggle.executor.objective.Contrastive;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
-import org.waggle.executor.objective.EntropySft;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
-import org.waggle.executor.objective.MetaRm;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
 import org.waggle.executor.objective.RaftPlusPlus;
-import org.waggle.executor.objective.Redi;
-import org.waggle.executor.objective.Selm;
 import org.waggle.executor.objective.Simpo;
 import org.waggle.executor.objective.Slic;
 import org.waggle.executor.objective.SoftClippedRatio;
@@ -83,39 +66,32 @@ import org.waggle.executor.reward.Inverted;
 import org.waggle.executor.reward.JsonSchemaMatch;
 import org.waggle.executor.reward.Length;
 import org.waggle.executor.reward.Numeric;
-import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
-import org.waggle.executor.reward.SingleAnswer;
 import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
 import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.VerdictForm;
 import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.reward.model.ModelReward;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.selector.AboveThreshold;
-import org.waggle.executor.selector.AdvantageVariance;
 import org.waggle.executor.selector.All;
 import org.waggle.executor.selector.BestAndWorst;
 import org.waggle.executor.selector.BestOfGroup;
-import org.waggle.executor.selector.ChannelWeight;
 import org.waggle.executor.selector.DropZeroVariance;
-import org.waggle.executor.selector.Luce;
-import org.waggle.executor.selector.MaxVariance;
 import org.waggle.executor.selector.None;
-import org.waggle.executor.selector.PolicyFiltration;
-import org.waggle.executor.selector.RejectionSampling;
 import org.waggle.executor.task.Addition;
 import org.waggle.executor.task.Blank;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
-import org.waggle.executor.task.DirectedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
 
 /** Registers the built-in components by extension point and name. */
@@ -123,36 +99,26 @@ public final class BuiltinPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {
         tasks(registry);
-        judge(registry);
+        rewards(registry);
+        evaluators(registry);
         objectives(registry);
         registry.add(Environment.class, "trl", TrlEnvironment.class)
                 .add(Environment.class, "gym", GymEnvironment.class);
         registry.add(Environment.class, "java", JavaEnvironment.class);
         registry.add(Allocator.class, "fixed", Fixed.class)
                 .add(Allocator.class, "dynamic-sampling", DynamicSampling.class)
-                .add(Allocator.class, "adaptive-sampling", AdaptiveSampling.class)
-                .add(Allocator.class, "gradient-variance", GradientVariance.class)
                 .add(Selector.class, "all", All.class)
                 .add(Selector.class, "none", None.class)
                 .add(Selector.class, "drop-zero-variance", DropZeroVariance.class)
                 .add(Selector.class, "best-of-group", BestOfGroup.class)
                 .add(Selector.class, "best-and-worst", BestAndWorst.class)
                 .add(Selector.class, "above-threshold", AboveThreshold.class)
-                .add(Selector.class, "channel-weight", ChannelWeight.class)
-                .add(Selector.class, "advantage-variance", AdvantageVariance.class)
-                .add(Selector.class, "max-variance", MaxVariance.class)
-                .add(Selector.class, "luce", Luce.class)
-                .add(Selector.class, "policy-filtration", PolicyFiltration.class)
-                .add(Selector.class, "rejection-sampling", RejectionSampling.class)
                 .add(AdvantageEstimator.class, "group-mean", GroupMean.class)
                 .add(AdvantageEstimator.class, "batch-mean", BatchMean.class)
                 .add(AdvantageEstimator.class, "constant-baseline", ConstantBaseline.class)
-                .add(AdvantageEstimator.class, "exponential", ExponentialReward.class)
                 .add(AdvantageEstimator.class, "gae", GeneralizedAdvantage.class)
                 .add(AdvantageEstimator.class, "leave-one-out", LeaveOneOut.class)
                 .add(AdvantageEstimator.class, "mask-truncated", MaskTruncated.class)
-                .add(AdvantageEstimator.class, "sign-weighted", SignWeighted.class)
-                .add(AdvantageEstimator.class, "informative-tokens", InformativeTokens.class)
                 .add(AdvantageEstimator.class, "running-mean", RunningMean.class)
                 .add(AdvantageEstimator.class, "top-entropy-tokens", TopEntropyTokens.class)
                 .add(AdvantageEstimator.class, "none", NoAdvantage.class)
@@ -166,34 +132,27 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Objective.class, "clipped-weight", ClippedWeight.class)
                 .add(Objective.class, "soft-clipped-ratio", SoftClippedRatio.class)
                 .add(Objective.class, "entropy-bonus", EntropyBonus.class)
-                .add(Objective.class, "adaptive-entropy-bonus", AdaptiveEntropyBonus.class)
                 .add(Objective.class, "policy-gradient", PolicyGradient.class)
                 .add(Objective.class, "raft", Raft.class)
                 .add(Objective.class, "raft-plus-plus", RaftPlusPlus.class)
                 .add(Objective.class, "cross-entropy", CrossEntropy.class)
-                .add(Objective.class, "entropy-sft", EntropySft.class)
                 .add(Objective.class, "actor-critic", ActorCritic.class)
                 .add(Objective.class, "binary-cross-entropy", BinaryCrossEntropy.class)
                 .add(Objective.class, "squared-error", SquaredError.class)
                 .add(Objective.class, "bradley-terry", BradleyTerry.class)
-                .add(Objective.class, "contrastive", Contrastive.class)
-                .add(Objective.class, "meta-rm", MetaRm.class)
                 .add(Objective.class, "dpo", Dpo.class)
                 .add(Objective.class, "ipo", Ipo.class)
                 .add(Objective.class, "hinge", Hinge.class)
                 .add(Objective.class, "slic", Slic.class)
                 .add(Objective.class, "simpo", Simpo.class)
-                .add(Objective.class, "orpo", Orpo.class)
-                .add(Objective.class, "redi", Redi.class)
-                .add(Objective.class, "selm", Selm.class);
+                .add(Objective.class, "orpo", Orpo.class);
     }
 
-    private static void judge(ComponentRegistry registry) {
+    private static void rewards(ComponentRegistry registry) {
         registry.add(Reward.class, "exact-match", ExactMatch.class)
                 .add(Reward.class, "environment", EnvironmentReward.class)
                 .add(Reward.class, "column", Column.class)
                 .add(Reward.class, "format-tags", FormatTags.class)
-                .add(Reward.class, "single-answer", SingleAnswer.class)
                 .add(Reward.class, "http", HttpReward.class)
                 .add(Reward.class, "finished", Finished.class)
                 .add(Reward.class, "inverted", Inverted.class)
@@ -203,36 +162,34 @@ public final class BuiltinPlugin implements Plugin {
                 .add(Reward.class, "math", MathAnswer.class)
                 .add(Reward.class, "numeric", Numeric.class)
                 .add(Reward.class, "ensemble", Ensemble.class)
-                .add(Reward.class, "of-reference", OfReference.class)
                 .add(Reward.class, "python", PythonReward.class)
                 .add(Reward.class, "trl", TrlReward.class)
                 .add(Reward.class, "random", RandomReward.class)
                 .add(Reward.class, "regex", Regex.class)
-                .add(Evaluator.class, "best-of-majority", BestOfMajority.class)
-                .add(Evaluator.class, "contamination-audit", ContaminationAudit.class)
-                .add(Evaluator.class, "greedy", Greedy.class)
+                .add(Reward.class, "model", ModelReward.class)
+                .add(Reward.class, "judge", JudgeReward.class)
+                .add(VerdictForm.class, "yes-no", VerdictForm.YesNo.class)
+                .add(VerdictForm.class, "grade", VerdictForm.Grade.class)
+                .add(Composer.class, "gated", Gated.class)
+                .add(Composer.class, "shaped", Shaped.class)
+                .add(Composer.class, "weighted-sum", WeightedSum.class);
+    }
+
+    private static void evaluators(ComponentRegistry registry) {
+        registry.add(Evaluator.class, "greedy", Greedy.class)
                 .add(Evaluator.class, "reward-accuracy", RewardAccuracy.class)
                 .add(Evaluator.class, "mean-score", MeanScore.class)
                 .add(Evaluator.class, "all-rewards", AllRewards.class)
                 .add(Evaluator.class, "drift", Drift.class)
                 .add(Evaluator.class, "pass-at-k", PassAtK.class)
                 .add(Evaluator.class, "majority-at-k", MajorityAtK.class)
-                .add(Evaluator.class, "by-column", ByColumn.class)
-                .add(Composer.class, "directional", DirectionalSum.class)
-                .add(Composer.class, "gated", Gated.class)
-                .add(Composer.class, "gated-by-priority", GatedByPriority.class)
-                .add(Composer.class, "cosine-length", CosineLength.class)
-                .add(Composer.class, "par", Par.class)
-                .add(Composer.class, "shaped", Shaped.class)
-                .add(Composer.class, "weighted-sum", WeightedSum.class);
+                .add(Evaluator.class, "by-column", ByColumn.class);
     }
 
     private static void tasks(ComponentRegistry registry) {
         registry.add(Task.class, "addition", Addition.class)
-                .add(Task.class, "random-calculation", RandomCalculation.class)
                 .add(Task.class, "blank", Blank.class)
                 .add(Task.class, "dataset", Dataset.class)
-                .add(Task.class, "directional", DirectedTask.class)
                 .add(Task.class, "table", Table.class)
                 .add(Task.class, "query", Query.class)
                 .add(Task.class, "recipe", RecipeTask.class)

@@ -64,4 +64,17 @@ public final class Examples {
     public static GroupSummary summary(double... rewards) {
         return scored(rewards).summary();
     }
+
+    /** Completions of 1 and 3 tokens with rewards 0 and 1. */
+    public static ScoredGroup withEntropies(float first, float... second) {
+        ScoredGroup scored = scored(0, 1);
+        List<Completion> completions = List.of(traced(0, first), traced(1, second));
+        return new ScoredGroup(scored.group().with(completions), scored.channels(), scored.rewards());
+    }
+
+    private static Completion traced(int sample, float... entropies) {
+        TokenTrace trace = TokenTrace.sampled(new float[entropies.length], new float[entropies.length], entropies);
+        return new Completion(
+                sample, new int[entropies.length], "", trace, StopReason.END_OF_SEQUENCE, Origin.PROMPT, Map.of());
+    }
 }

@@ -22,8 +22,8 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.reward.Length;
-import org.waggle.executor.reward.judge.ComponentModels;
 import org.waggle.executor.score.ChannelWorker;
 import org.waggle.executor.score.ScoreWorker;
 

@@ -10,8 +10,8 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.model.Model;
-import org.waggle.executor.reward.judge.ComponentModels;
 import org.waggle.executor.score.ScoreWorker;
 
 /**

@@ -12,8 +12,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
 import org.waggle.driver.stage.Measurement;
-import org.waggle.executor.selector.PolicyFiltration;
-import org.waggle.executor.selector.PolicyFiltration.Filter;
+import org.waggle.research.selector.PolicyFiltration;
+import org.waggle.research.selector.PolicyFiltration.Filter;
 
 /**
  * How well a reward predicts correctness among the completions that each filter of PF-PPO (arXiv:2409.06957) would

@@ -15,8 +15,8 @@ import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.reward.judge.JudgeModel;
 import org.waggle.executor.reward.judge.JudgeReward;
 
 /**

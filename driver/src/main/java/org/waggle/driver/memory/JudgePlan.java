@@ -16,14 +16,14 @@ import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.inference.ComponentModels;
+import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.inference.LoadedModel;
+import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.reward.judge.ComponentModels;
-import org.waggle.executor.reward.judge.JudgeModel;
 import org.waggle.executor.reward.judge.JudgeReward;
-import org.waggle.executor.reward.judge.LoadedModel;
-import org.waggle.executor.reward.judge.ModelJudge;
 
 /**
  * The reward models, local LLM judges and other models of a run's components. Every process that scores holds them

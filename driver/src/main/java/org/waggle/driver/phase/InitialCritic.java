@@ -12,8 +12,8 @@ import org.waggle.driver.stage.RolloutStage;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.executor.engine.Policy;
 import org.waggle.executor.gradient.InitialValues;
-import org.waggle.executor.reward.judge.ModelReward;
-import org.waggle.executor.reward.judge.PrefixScores;
+import org.waggle.executor.reward.model.ModelReward;
+import org.waggle.executor.reward.model.PrefixScores;
 
 /**
  * Adds a reward model's scores to the values of sampled completions.

@@ -17,8 +17,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.reward.judge.ComponentModels;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.score.ScoreWorker;
 

@@ -13,7 +13,7 @@ import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.reward.judge.ComponentModels;
+import org.waggle.executor.inference.ComponentModels;
 
 /**
  * Assigns stages to executors. Stages that use the policy run on Spark's default resource profile, with GPUs if there

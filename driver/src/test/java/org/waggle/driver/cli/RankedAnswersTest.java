@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.executor.reward.judge.ChatServer;
 
 class RankedAnswersTest {
     private static final double HALF_A_DIGIT = 0.5e-5;

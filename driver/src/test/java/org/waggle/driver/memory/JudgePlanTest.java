@@ -36,7 +36,7 @@ class JudgePlanTest {
     }
 
     private JudgePlan wrapped(String model) throws IOException {
-        return plan("{type: inverted, reward: {type: of-reference, reward: {type: model, model: %s}}}"
+        return plan("{type: inverted, reward: {type: inverted, reward: {type: model, model: %s}}}"
                 .formatted(MODELS + model));
     }
 

@@ -48,14 +48,13 @@ import org.waggle.executor.objective.Aggregation;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
-import org.waggle.executor.objective.Selm;
 import org.waggle.executor.objective.Slic;
 import org.waggle.executor.reward.ExactMatch;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.selector.All;
 import org.waggle.executor.selector.BestAndWorst;
 import org.waggle.executor.task.Addition;
-import org.waggle.executor.task.RandomCalculation;
+import org.waggle.executor.task.Blank;
 
 /** Built-in components that don't go together are found before a run starts. */
 class ContradictionsTest {
@@ -161,16 +160,16 @@ class ContradictionsTest {
     @Test
     void pairsGoWithObjectivesAndTasksThatKnowThem() {
         Addition sums = new Addition(0, 9, 9, "{a}+{b}=", 10, 0);
-        RandomCalculation calculations = new RandomCalculation(1, 2, "{expression}=", 100);
         Initial initial = new Initial();
         None none = new None();
         assertThat(problems(pairs(new Dpo(0.1), initial), sums, "exact")).isEmpty();
         assertThat(problems(pairs(new Slic(1), none), sums, "exact")).isEmpty();
-        assertThat(problems(pairs(new Selm(0.1, 0), initial), sums, "exact")).isEmpty();
-        assertThat(problems(pairs(new Selm(0.1, 0.1), initial), sums, "exact"))
+        assertThat(problems(pairs(new TypicalObjective(false), initial), sums, "exact"))
+                .isEmpty();
+        assertThat(problems(pairs(new TypicalObjective(true), initial), sums, "exact"))
                 .containsExactly("Invalid phases.pairs.objective: it needs a completion from the policy (must be in a"
                         + " phase of type rl, which samples one)");
-        assertThat(problems(pairs(new CrossEntropy(), none), calculations, "exact"))
+        assertThat(problems(pairs(new CrossEntropy(), none), new Blank(32), "exact"))
                 .containsExactlyInAnyOrder(
                         "Invalid phases.pairs.objective: it trains on single completions (must be a pairwise"
                                 + " objective)",

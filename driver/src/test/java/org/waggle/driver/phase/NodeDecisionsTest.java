@@ -37,7 +37,6 @@ import org.waggle.driver.plan.Step;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.objective.CrossEntropy;
-import org.waggle.executor.objective.Selm;
 import org.waggle.executor.rollout.RolloutRequest;
 import org.waggle.executor.sampler.PlainSampler;
 import org.waggle.executor.task.Addition;
@@ -130,10 +129,10 @@ class NodeDecisionsTest {
 
     @Test
     void anObjectiveThatWantsATypicalReplyGetsTheFirstOfTheGroup() {
-        assertThat(decisions(List.of(), new Selm(0.1, 0)).picks(ROUND))
+        assertThat(decisions(List.of(), new TypicalObjective(false)).picks(ROUND))
                 .extracting(Pick::samples)
                 .containsExactly(new int[] {0}, new int[] {0});
-        assertThat(decisions(List.of(), new Selm(0.1, 0.1)).picks(ROUND))
+        assertThat(decisions(List.of(), new TypicalObjective(true)).picks(ROUND))
                 .extracting(Pick::samples)
                 .containsExactly(new int[] {0, 0}, new int[] {0, 0});
     }

@@ -20,10 +20,10 @@ import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.objective.ActorCritic;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.reward.judge.VerdictForm;
-import org.waggle.executor.reward.judge.VerdictReward;
 import org.waggle.executor.selector.AboveThreshold;
 import org.waggle.executor.selector.BestOfGroup;
 import org.waggle.executor.task.Dataset;
+import org.waggle.research.judge.VerdictReward;
 
 /** Defaults and hints that depend on a phase's model, its rewards and the phases before it. */
 class MethodDefaultsTest {

@@ -10,12 +10,15 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Allocator;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.executor.allocator.Fixed;
 
 class RunPlanTest {
     private static List<String> plan(String... overrides) throws IOException {
@@ -43,7 +46,11 @@ class RunPlanTest {
 
     @Test
     void whatAnAllocatorDecidesOnTheWayIsNotCounted() throws IOException {
-        assertThat(plan("phases.grpo.allocator=adaptive-sampling"))
+        Allocator undeclaredSize = new Fixed(8)::next;
+        Recipe recipe = (Recipe) Components.replace(
+                new ShippedRecipe("arithmetic-grpo.yaml").read(List.of()), Allocator.class, any -> undeclaredSize);
+
+        assertThat(text(recipe).lines())
                 .contains(
                         "# phase         grpo: 30 steps of 256 problems, a variable number of completions and 4 updates",
                         "# total         330 steps");

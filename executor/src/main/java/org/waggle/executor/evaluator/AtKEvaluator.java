@@ -17,7 +17,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Evaluator;
 
 /** An evaluator that samples several completions per problem and reports a metric for each k, such as pass@k. */
-interface AtKEvaluator extends Evaluator {
+public interface AtKEvaluator extends Evaluator {
     /** Returns the values of k to report. */
     List<Integer> k();
 

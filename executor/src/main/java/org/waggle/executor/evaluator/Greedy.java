@@ -40,7 +40,8 @@ public record Greedy(
         List<String> stop)
         implements Evaluator {
     static final String MEAN_SCORE = "mean-score";
-    static final String PASS = "pass@1";
+    /** Name of the accuracy metric. */
+    public static final String PASS = "pass@1";
 
     /** Checks every range. */
     public Greedy {

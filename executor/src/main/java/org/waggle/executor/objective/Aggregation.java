@@ -16,7 +16,7 @@ public enum Aggregation {
     FIXED_LENGTH_MEAN;
 
     /** Returns the weight of each token loss in this sequence. */
-    double tokenWeight(TokenArrays sequence, BatchTotals totals) {
+    public double tokenWeight(TokenArrays sequence, BatchTotals totals) {
         return switch (this) {
             case TOKEN_MEAN -> 1.0 / totals.tokens();
             case SEQUENCE_MEAN -> 1.0 / sequence.trainedTokens() / totals.sequences();

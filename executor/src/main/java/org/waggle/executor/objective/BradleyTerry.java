@@ -60,7 +60,7 @@ public record BradleyTerry(
     }
 
     /** Validates the key {@code objective} of a loss that extends a reward model's. */
-    static void require(Objective objective) {
+    public static void require(Objective objective) {
         Check.that(
                 objective.comparesPairs() && objective.values() == 1,
                 "objective",
@@ -109,7 +109,7 @@ public record BradleyTerry(
     }
 
     /** Returns a head's score for the whole sequence. */
-    static double end(TokenArrays sequence, int head) {
+    public static double end(TokenArrays sequence, int head) {
         return sequence.values()[head][sequence.length()];
     }
 
@@ -120,7 +120,8 @@ public record BradleyTerry(
                 .orElse(0);
     }
 
-    Derivatives zeros(TokenArrays sequence) {
+    /** Returns zero derivatives for a sequence's tokens and for each head's values. */
+    public Derivatives zeros(TokenArrays sequence) {
         int tokens = sequence.length();
         return new Derivatives(new float[tokens], new float[tokens], new float[heads][tokens + 1]);
     }

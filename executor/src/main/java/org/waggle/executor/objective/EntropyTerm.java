@@ -8,7 +8,7 @@ import org.waggle.common.spi.ItemLoss.Derivatives;
 import org.waggle.common.spi.TokenArrays;
 
 /** Subtracts a weighted sum of token entropies from a loss. */
-final class EntropyTerm {
+public final class EntropyTerm {
     private EntropyTerm() {}
 
     /**
@@ -16,7 +16,8 @@ final class EntropyTerm {
      *
      * @param weights weight of each token of a sequence, [tokens]; treated as constant in the gradient
      */
-    static ItemLoss takenFrom(ItemLoss inner, List<TokenArrays> sequences, Function<TokenArrays, double[]> weights) {
+    public static ItemLoss takenFrom(
+            ItemLoss inner, List<TokenArrays> sequences, Function<TokenArrays, double[]> weights) {
         double loss = inner.loss();
         List<Derivatives> derivatives = new ArrayList<>();
         for (int i = 0; i < sequences.size(); i++) {

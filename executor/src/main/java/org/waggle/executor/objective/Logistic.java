@@ -10,7 +10,7 @@ public final class Logistic {
     }
 
     /** Returns -log σ(x), whose derivative is -σ(-x). */
-    static double loss(double x) {
+    public static double loss(double x) {
         return Math.max(-x, 0) + Math.log1p(Math.exp(-Math.abs(x)));
     }
 
@@ -20,7 +20,7 @@ public final class Logistic {
     }
 
     /** Returns the derivative of {@link #loss(double, double)} with respect to x. */
-    static double slope(double x, double label) {
+    public static double slope(double x, double label) {
         return (1 - label) * sigmoid(x) - label * sigmoid(-x);
     }
 }

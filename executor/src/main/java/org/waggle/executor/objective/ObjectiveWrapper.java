@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.waggle.common.spi.Objective;
 
 /** An objective that adds a term to another, and needs of the model and the batch whatever that one needs. */
-interface ObjectiveWrapper extends Objective {
+public interface ObjectiveWrapper extends Objective {
     /** The wrapped objective. */
     Objective objective();
 

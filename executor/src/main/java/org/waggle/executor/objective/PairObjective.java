@@ -15,7 +15,7 @@ import org.waggle.common.spi.TokenArrays;
  * Reports {@code rewards/*} (see {@link #reward}), {@code logps/*}, and how often the chosen sequence has the higher
  * reward.
  */
-interface PairObjective extends Objective {
+public interface PairObjective extends Objective {
     /**
      * Loss of one pair.
      *
@@ -59,6 +59,7 @@ interface PairObjective extends Objective {
                 report(chosen, rejected));
     }
 
+    /** Validates the key {@code beta}. */
     static void checkBeta(double beta) {
         Check.that(beta > 0 && Double.isFinite(beta), "beta", beta, "must be > 0");
     }

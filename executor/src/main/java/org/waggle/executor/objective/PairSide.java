@@ -10,8 +10,9 @@ import org.waggle.common.spi.TokenArrays;
  * @param refLogp sum of log-probabilities under the reference policy
  * @param tokens number of tokens, at least 1
  */
-record PairSide(double logp, double refLogp, int tokens) {
-    static PairSide of(TokenArrays sequence) {
+public record PairSide(double logp, double refLogp, int tokens) {
+    /** Sums over the trained tokens of a sequence. */
+    public static PairSide of(TokenArrays sequence) {
         double logp = 0;
         double refLogp = 0;
         for (int token = 0; token < sequence.length(); token++) {
@@ -22,7 +23,7 @@ record PairSide(double logp, double refLogp, int tokens) {
     }
 
     /** Returns the per-token derivatives of a loss, given its derivative with respect to {@link #logp}. */
-    static Derivatives derivatives(TokenArrays sequence, double slope) {
+    public static Derivatives derivatives(TokenArrays sequence, double slope) {
         Derivatives derivatives = Derivatives.zeros(sequence.length());
         for (int token = 0; token < sequence.length(); token++) {
             derivatives.logp()[token] = sequence.trained()[token] ? (float) slope : 0;
@@ -31,7 +32,7 @@ record PairSide(double logp, double refLogp, int tokens) {
     }
 
     /** Mean log-probability of a token. */
-    double meanLogp() {
+    public double meanLogp() {
         return logp / tokens;
     }
 

@@ -11,7 +11,7 @@ import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
 /** An objective that treats sequences independently: loss = item weight × token weight × Σ token losses. */
-interface SequenceObjective extends Objective {
+public interface SequenceObjective extends Objective {
     /**
      * Loss of one sequence before aggregation.
      *
@@ -20,12 +20,16 @@ interface SequenceObjective extends Objective {
      */
     record SequenceLoss(double loss, double[] slopes) {}
 
+    /** Returns how token losses are averaged. */
     Aggregation aggregation();
 
+    /** Returns the loss of a sequence that has at least one trained token. */
     SequenceLoss sequenceLoss(TokenArrays sequence);
 
     /** Adds the metrics of a sequence that has at least one trained token. */
-    void report(TokenArrays sequence, WeightedSums sums);
+    default void report(TokenArrays sequence, WeightedSums sums) {
+        new TokenMetrics().report(sequence, sums);
+    }
 
     @Override
     default ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {

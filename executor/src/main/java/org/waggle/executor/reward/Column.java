@@ -7,10 +7,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.CompletionReward;
 
-/**
- * Exposes a numeric dataset column as a reward channel, such as a problem's weight (selector {@code channel-weight}) or
- * a reference completion's score (composer {@code par}).
- */
+/** Exposes a numeric dataset column as a reward channel, such as a problem's weight or a reference score. */
 @Doc("Returns the value of a numeric dataset column, the same for all completions of a prompt.")
 public record Column(@Doc("Column name.") String name) implements CompletionReward {
     @Override

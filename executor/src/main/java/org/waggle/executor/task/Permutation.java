@@ -11,7 +11,7 @@ import org.waggle.common.data.Seed;
  * out-of-range value is permuted again until it is in range ("cycle walking", Black and Rogaway, CT-RSA 2002), which
  * needs fewer than four tries on average.
  */
-final class Permutation {
+public final class Permutation {
     private static final int ROUNDS = 6;
 
     private final BigInteger size;
@@ -20,7 +20,7 @@ final class Permutation {
     private final BigInteger halfMask;
 
     /** Creates the permutation for a key; {@code size} must be at least 1. */
-    Permutation(BigInteger size, Seed key) {
+    public Permutation(BigInteger size, Seed key) {
         this.size = size;
         this.key = key;
         this.halfBits = Math.max(1, (size.subtract(BigInteger.ONE).bitLength() + 1) / 2);
@@ -31,7 +31,8 @@ final class Permutation {
         this(BigInteger.valueOf(size), key);
     }
 
-    BigInteger place(BigInteger index) {
+    /** Returns the image of an index; both are in [0, size). */
+    public BigInteger place(BigInteger index) {
         BigInteger value = index;
         do {
             value = encrypt(value);

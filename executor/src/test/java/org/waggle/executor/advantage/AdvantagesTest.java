@@ -6,20 +6,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.waggle.common.data.Completion;
-import org.waggle.common.data.Origin;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.data.Seed;
-import org.waggle.common.data.StopReason;
-import org.waggle.common.data.TokenTrace;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.SequenceAdvantage;
 import org.waggle.common.spi.StepContext;
@@ -96,24 +89,11 @@ class AdvantagesTest {
         assertThat(CENTRED.estimate(Examples.scored(0, 1))).isDeepEqualTo(new float[][] {{-0.5f}, {0.5f, 0.5f}});
     }
 
-    /** Completions of 1 and 3 tokens with rewards 0 and 1. */
-    private static ScoredGroup withEntropies(float first, float... second) {
-        ScoredGroup scored = Examples.scored(0, 1);
-        List<Completion> completions = List.of(completion(0, first), completion(1, second));
-        return new ScoredGroup(scored.group().with(completions), scored.channels(), scored.rewards());
-    }
-
-    private static Completion completion(int sample, float... entropies) {
-        TokenTrace trace = TokenTrace.sampled(new float[entropies.length], new float[entropies.length], entropies);
-        return new Completion(
-                sample, new int[entropies.length], "", trace, StopReason.END_OF_SEQUENCE, Origin.PROMPT, Map.of());
-    }
-
     @Test
     void onlyTokensOfHighEntropyKeepTheirAdvantage() {
         TopEntropyTokens half = new TopEntropyTokens(0.5, CENTRED);
-        ScoredGroup near = withEntropies(2, 0.5f, 3, 1);
-        ScoredGroup far = withEntropies(9, 8, 7, 6);
+        ScoredGroup near = Examples.withEntropies(2, 0.5f, 3, 1);
+        ScoredGroup far = Examples.withEntropies(9, 8, 7, 6);
         // Of one group 2 and 3 are the upper half, of both none of them is.
         assertThat(half.fittedTo(new LocalBatch(List.of(near)), Examples.CONTEXT)
                         .estimate(near))
@@ -144,82 +124,6 @@ class AdvantagesTest {
     @Test
     void aConstantIsTakenOff() {
         assertThat(new ConstantBaseline(0.5).advantages(new double[] {0, 1})).containsExactly(-0.5, 0.5);
-    }
-
-    @Test
-    void theExponentialWeightGrowsWithTheRewardToItsLargest() {
-        assertThat(new ExponentialReward(0.5, 20).advantages(new double[] {0, 0.5, 1, 2}))
-                .containsExactly(new double[] {1, Math.E, Math.E * Math.E, 20}, within(1e-12));
-        assertThatThrownBy(() -> new ExponentialReward(0, 20)).hasMessage("Invalid temperature: 0.0 (must be > 0)");
-        assertThatThrownBy(() -> new ExponentialReward(1, -1)).hasMessage("Invalid largest: -1.0 (must be > 0)");
-    }
-
-    @Test
-    void rightAndWrongCompletionsHaveWeightsOfTheirOwn() {
-        assertThat(new SignWeighted(0.1, 1, 0.5).advantages(new double[] {0, 1, 0.5, 0.6}))
-                .containsExactly(-1, 0.1, -1, 0.1);
-        assertThat(new SignWeighted(0, 1, 0.5).advantages(new double[] {1, 1})).containsExactly(0, 0);
-        assertThat(new SignWeighted(0.1, 1, 0.5).smallestGroup()).isEqualTo(1);
-    }
-
-    /** Of four answers with probabilities p the first two are right: Σ_a p_a A_a ∂ log p_a/∂ logits, by enumeration. */
-    private static double[] expectedGradient(SequenceAdvantage estimator) {
-        double[] p = {0.1, 0.2, 0.3, 0.4};
-        double[] advantages = estimator.advantages(new double[] {1, 1, 0, 0});
-        double[] gradient = new double[p.length];
-        for (int answer = 0; answer < p.length; answer++) {
-            for (int logit = 0; logit < p.length; logit++) {
-                gradient[logit] += p[answer] * advantages[answer] * ((answer == logit ? 1 : 0) - p[logit]);
-            }
-        }
-        return gradient;
-    }
-
-    @Test
-    void rightAloneAndWrongAloneHaveTheSameExpectedGradient() {
-        // p (1 - 0.3) for the right answers, -p 0.3 for the wrong ones.
-        double[] gradient = {0.07, 0.14, -0.09, -0.12};
-        assertThat(expectedGradient(new SignWeighted(1, 0, 0.5))).containsExactly(gradient, within(1e-12));
-        assertThat(expectedGradient(new SignWeighted(0, 1, 0.5))).containsExactly(gradient, within(1e-12));
-        assertThat(expectedGradient(new SignWeighted(0.25, 0.75, 0.5))).containsExactly(gradient, within(1e-12));
-    }
-
-    @Test
-    void weightsOfRightAndWrongAreChecked() {
-        assertThatThrownBy(() -> new SignWeighted(-1, 1, 0)).hasMessage("Invalid right: -1.0 (must be >= 0)");
-        assertThatThrownBy(() -> new SignWeighted(1, -1, 0)).hasMessage("Invalid wrong: -1.0 (must be >= 0)");
-        assertThatThrownBy(() -> new SignWeighted(0, 0, 0))
-                .hasMessage("Invalid wrong: 0.0 (must be > 0 if right is 0: nothing would be learned)");
-        assertThatThrownBy(() -> new SignWeighted(0, 1, Double.NaN))
-                .hasMessage("Invalid threshold: NaN (must be finite)");
-    }
-
-    @Test
-    void onlyTheMostInformativeTokensCount() {
-        // Advantages -0.5 and 0.5, so values 0.5 and 0.05, 1, 0.4; sample 0 isn't trained on.
-        ScoredGroup scored = withEntropies(1, 0.1f, 2, 0.8f);
-        LocalBatch batch = new LocalBatch(List.of(scored), Map.of(scored.group().id(), Set.of(1)));
-        InformativeTokens tokens = new InformativeTokens(0.3, 0.3, CENTRED);
-        AdvantageEstimator fitted = tokens.fittedTo(batch, Examples.CONTEXT);
-
-        assertThat(tokens.choosesTokens()).isFalse();
-        assertThat(fitted.choosesTokens()).isTrue();
-        assertThat(fitted.estimate(scored)).isDeepEqualTo(CENTRED.estimate(scored));
-        // 0.7 of the way through 0.05, 0.4, 1 is 0.64.
-        assertThat(fitted.counted(scored)).isDeepEqualTo(new boolean[][] {{false}, {false, true, false}});
-    }
-
-    @Test
-    void theShareOfInformativeTokensGrows() {
-        ScoredGroup scored = withEntropies(1, 0.1f, 2, 0.8f);
-        LocalBatch batch = new LocalBatch(List.of(scored), Map.of(scored.group().id(), Set.of(1)));
-        InformativeTokens tokens = new InformativeTokens(0.01, 1, CENTRED);
-
-        assertThat(tokens.fittedTo(batch, new StepContext(1, 2, new Seed(1))).counted(scored)[1])
-                .containsExactly(false, true, false);
-        // Half of the way through 0.05, 0.4, 1 is 0.4.
-        assertThat(tokens.fittedTo(batch, new StepContext(2, 2, new Seed(1))).counted(scored)[1])
-                .containsExactly(false, true, true);
     }
 
     @Test

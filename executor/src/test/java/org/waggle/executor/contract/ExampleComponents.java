@@ -1,72 +1,59 @@
 package org.waggle.executor.contract;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.waggle.common.data.Precision;
 import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.recipe.EncoderInput;
+import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RecipeTask;
 import org.waggle.common.spi.Component;
 import org.waggle.common.spi.Environment;
 import org.waggle.executor.Examples;
 import org.waggle.executor.advantage.BatchMean;
 import org.waggle.executor.advantage.ConstantBaseline;
-import org.waggle.executor.advantage.ExponentialReward;
 import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.advantage.GroupMean;
-import org.waggle.executor.advantage.InformativeTokens;
 import org.waggle.executor.advantage.LeaveOneOut;
 import org.waggle.executor.advantage.MaskTruncated;
 import org.waggle.executor.advantage.NoAdvantage;
 import org.waggle.executor.advantage.RunningMean;
-import org.waggle.executor.advantage.SignWeighted;
 import org.waggle.executor.advantage.TopEntropyTokens;
-import org.waggle.executor.allocator.AdaptiveSampling;
 import org.waggle.executor.allocator.DynamicSampling;
 import org.waggle.executor.allocator.Fixed;
-import org.waggle.executor.allocator.GradientVariance;
-import org.waggle.executor.composer.CosineLength;
-import org.waggle.executor.composer.DirectionalSum;
-import org.waggle.executor.composer.Gate;
 import org.waggle.executor.composer.Gated;
-import org.waggle.executor.composer.GatedByPriority;
-import org.waggle.executor.composer.Par;
 import org.waggle.executor.composer.Shaped;
 import org.waggle.executor.composer.Shaping;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.episode.JavaEnvironment;
 import org.waggle.executor.evaluator.AllRewards;
-import org.waggle.executor.evaluator.BestOfMajority;
 import org.waggle.executor.evaluator.ByColumn;
-import org.waggle.executor.evaluator.ContaminationAudit;
 import org.waggle.executor.evaluator.Drift;
 import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.evaluator.MajorityAtK;
 import org.waggle.executor.evaluator.MeanScore;
 import org.waggle.executor.evaluator.PassAtK;
 import org.waggle.executor.evaluator.RewardAccuracy;
+import org.waggle.executor.inference.Prompting;
 import org.waggle.executor.objective.ActorCritic;
-import org.waggle.executor.objective.AdaptiveEntropyBonus;
 import org.waggle.executor.objective.Aggregation;
 import org.waggle.executor.objective.BinaryCrossEntropy;
 import org.waggle.executor.objective.BradleyTerry;
 import org.waggle.executor.objective.ClippedRatio;
 import org.waggle.executor.objective.ClippedSequenceRatio;
 import org.waggle.executor.objective.ClippedWeight;
-import org.waggle.executor.objective.Contrastive;
 import org.waggle.executor.objective.CrossEntropy;
 import org.waggle.executor.objective.Dpo;
 import org.waggle.executor.objective.EntropyBonus;
-import org.waggle.executor.objective.EntropySft;
 import org.waggle.executor.objective.Hinge;
 import org.waggle.executor.objective.Ipo;
-import org.waggle.executor.objective.MetaRm;
 import org.waggle.executor.objective.Orpo;
 import org.waggle.executor.objective.PolicyGradient;
 import org.waggle.executor.objective.Raft;
 import org.waggle.executor.objective.RaftPlusPlus;
-import org.waggle.executor.objective.Redi;
-import org.waggle.executor.objective.Selm;
 import org.waggle.executor.objective.Simpo;
 import org.waggle.executor.objective.Slic;
 import org.waggle.executor.objective.SoftClippedRatio;
@@ -81,10 +68,8 @@ import org.waggle.executor.reward.Inverted;
 import org.waggle.executor.reward.JsonSchemaMatch;
 import org.waggle.executor.reward.Length;
 import org.waggle.executor.reward.Numeric;
-import org.waggle.executor.reward.OfReference;
 import org.waggle.executor.reward.RandomReward;
 import org.waggle.executor.reward.Regex;
-import org.waggle.executor.reward.SingleAnswer;
 import org.waggle.executor.reward.external.GymEnvironment;
 import org.waggle.executor.reward.external.HttpReward;
 import org.waggle.executor.reward.external.JavaReward;
@@ -92,19 +77,17 @@ import org.waggle.executor.reward.external.OwnReward;
 import org.waggle.executor.reward.external.PythonReward;
 import org.waggle.executor.reward.external.TrlEnvironment;
 import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.judge.JudgeReasoning;
+import org.waggle.executor.reward.judge.JudgeReward;
+import org.waggle.executor.reward.judge.VerdictForm;
 import org.waggle.executor.reward.math.MathAnswer;
+import org.waggle.executor.reward.model.ModelReward;
 import org.waggle.executor.selector.AboveThreshold;
-import org.waggle.executor.selector.AdvantageVariance;
 import org.waggle.executor.selector.All;
 import org.waggle.executor.selector.BestAndWorst;
 import org.waggle.executor.selector.BestOfGroup;
-import org.waggle.executor.selector.ChannelWeight;
 import org.waggle.executor.selector.DropZeroVariance;
-import org.waggle.executor.selector.Luce;
-import org.waggle.executor.selector.MaxVariance;
 import org.waggle.executor.selector.None;
-import org.waggle.executor.selector.PolicyFiltration;
-import org.waggle.executor.selector.RejectionSampling;
 import org.waggle.executor.swarm.Adaptive;
 import org.waggle.executor.swarm.TopReward;
 import org.waggle.executor.swarm.Uniform;
@@ -115,12 +98,10 @@ import org.waggle.executor.task.Blank;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
-import org.waggle.executor.task.DirectedTask;
 import org.waggle.executor.task.HeldOut;
 import org.waggle.executor.task.Packing;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
-import org.waggle.executor.task.RandomCalculation;
 import org.waggle.executor.task.Table;
 
 /** Every component of this module with settings; a new one is added here and then runs all contracts of its axis. */
@@ -130,14 +111,6 @@ final class ExampleComponents {
     static final List<Component> ALL = List.of(
             new Addition(10, 99, 99, "{a}+{b}=", 256, 0.5),
             new Addition(0, 999_999_999, 999_999_999, "What is {a} + {b}?", 1000, 0.5),
-            new RandomCalculation(1, 2, "{expression}=", 100),
-            new RandomCalculation(20, 4, "{expression}=", 100),
-            new DirectedTask(
-                    new Addition(0, 9, 18, "{a}+{b}=", 20, 0),
-                    List.of(Examples.CHANNEL, "other"),
-                    -45,
-                    45,
-                    "{direction}: {prompt}"),
             new Dataset(
                     "data",
                     DataFormat.JSONL,
@@ -180,7 +153,6 @@ final class ExampleComponents {
             new Numeric(0.01, false, Numeric.Reading.WHOLE),
             new Numeric(0, true, Numeric.Reading.LAST),
             new FormatTags(List.of("think", "answer")),
-            new SingleAnswer(),
             new JsonSchemaMatch("{\"type\": \"integer\"}"),
             new HttpReward("http://localhost/score", Map.of("Authorization", "Bearer ${JUDGE}"), 10, 2),
             new Inverted(new ExactMatch()),
@@ -191,23 +163,56 @@ final class ExampleComponents {
             new Finished(),
             new EnvironmentReward(""),
             new Ensemble(List.of(new ExactMatch(), new Inverted(new ExactMatch())), Ensemble.Aggregate.SAMPLE),
-            new OfReference(new ExactMatch(), "answer"),
             new MathAnswer(),
+            new ModelReward(
+                    "scorer",
+                    Prompting.AUTO,
+                    "{prompt}",
+                    Precision.FLOAT32,
+                    1,
+                    "",
+                    ModelReward.Output.LOGIT,
+                    ModelReward.Heads.AUTO,
+                    "",
+                    ModelReward.OfSteps.LEAST,
+                    EncoderInput.AUTO,
+                    false,
+                    Quantization.AUTO),
+            new JudgeReward(
+                    "judge",
+                    "Right?",
+                    "",
+                    Map.of(),
+                    JsonNodeFactory.instance.objectNode(),
+                    600,
+                    6,
+                    32,
+                    new VerdictForm.YesNo(),
+                    false,
+                    false,
+                    "",
+                    1,
+                    Examples.SAMPLING,
+                    true,
+                    "",
+                    "",
+                    Prompting.AUTO,
+                    Map.of(),
+                    Precision.BFLOAT16,
+                    1,
+                    JudgeReasoning.BRIEF,
+                    Quantization.AUTO),
+            new VerdictForm.YesNo(),
+            new VerdictForm.Grade(1, 10),
             new PythonReward("rewards.py", "score", "python3", 5),
             new TrlReward("rewards.py", "score", "", 5),
             new Regex("[0-9]+", Regex.Extent.WHOLE),
             SUM,
             new Gated("other", 1, 0, SUM),
-            new DirectionalSum(),
-            new GatedByPriority(Map.of("other", new Gate(1, 0.5)), SUM),
-            new CosineLength(0.2, -2, SUM),
-            new Par(Examples.CHANNEL, List.of("other"), 1, SUM),
             new Shaped(Map.of("other", new Shaping(Shaping.Divisor.TOKENS, 2, 1, -1, 1)), SUM),
             new Fixed(1),
             new Fixed(8),
             new DynamicSampling(2, 4),
-            new AdaptiveSampling(2, 2, 8, 4, 0.7),
-            new GradientVariance(2, 2, false, 1e-3, 2, 0),
             new All(),
             new None(),
             new Adaptive(5, 1),
@@ -218,12 +223,6 @@ final class ExampleComponents {
             new BestOfGroup(0.5),
             new BestAndWorst(0.5),
             new AboveThreshold(0),
-            new ChannelWeight(Examples.CHANNEL, new All()),
-            new MaxVariance(2),
-            new PolicyFiltration(PolicyFiltration.Filter.BEST_AND_WORST, 2, 2),
-            new PolicyFiltration(PolicyFiltration.Filter.POWER, 5, 2),
-            new RejectionSampling(0.5, 8),
-            new AdvantageVariance(0.25, 0.75),
             new GroupMean(GroupMean.Deviation.NONE, 1e-4),
             new GroupMean(GroupMean.Deviation.SAMPLE, 1e-4),
             new GroupMean(GroupMean.Deviation.POPULATION, 1e-6),
@@ -233,9 +232,7 @@ final class ExampleComponents {
             new NoAdvantage(),
             new BatchMean(1e-8),
             new ConstantBaseline(0.5),
-            new SignWeighted(0.1, 1, 0.5),
             new TopEntropyTokens(0.2, new LeaveOneOut()),
-            new InformativeTokens(0.2, 0.8, new LeaveOneOut()),
             new RunningMean(),
             new GeneralizedAdvantage(1, 0.95, true),
             new GeneralizedAdvantage(0.9, 0, false),
@@ -249,13 +246,9 @@ final class ExampleComponents {
             new ClippedWeight(Aggregation.TOKEN_MEAN, 1.2, 0.04),
             new SoftClippedRatio(Aggregation.SEQUENCE_MEAN, 1, 1.05, 0.04),
             new EntropyBonus(new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0), 0.01, Aggregation.SEQUENCE_MEAN),
-            new AdaptiveEntropyBonus(new Raft(Aggregation.TOKEN_MEAN), 10, 0.8, Aggregation.SEQUENCE_MEAN),
-            new EntropySft(0.2, 1),
             new BradleyTerry(),
             new BradleyTerry(3),
             new BradleyTerry(1, 0.1),
-            new Contrastive(new BradleyTerry(), 0.5, 0.5, 0.05),
-            new MetaRm(new BradleyTerry(), 0.1),
             new BinaryCrossEntropy(),
             new SquaredError(List.of("helpfulness", "correctness", "verbosity"), 4),
             new ActorCritic(
@@ -273,22 +266,15 @@ final class ExampleComponents {
             new Slic(0.01),
             new Simpo(2, 0.5),
             new Orpo(0.1, 1),
-            new Redi(0.8, -20),
-            new Selm(0.05, 0.5),
             new PolicyGradient(Aggregation.TOKEN_MEAN),
-            new ExponentialReward(0.5, 20),
-            new Luce(1),
             new Raft(Aggregation.FIXED_LENGTH_MEAN),
             new RaftPlusPlus(Aggregation.TOKEN_MEAN, 0.2),
             new CrossEntropy(),
             new Greedy(4, Examples.CHANNEL, 1, 8, List.of()),
-            new BestOfMajority(
-                    4, 4, List.of(1, 2), 0.5, Examples.CHANNEL, Examples.CHANNEL, 1, "[0-9]+", Examples.SAMPLING),
             new RewardAccuracy(4, 4, Examples.CHANNEL, Examples.CHANNEL, Examples.SAMPLING),
             new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING),
             new AllRewards(4, 4, Map.of(Examples.CHANNEL, 1.0), Examples.SAMPLING),
             new Drift(new MeanScore(4, 4, Examples.CHANNEL, Examples.SAMPLING)),
-            new ContaminationAudit(4, 0.6, Examples.CHANNEL, 1, 8, List.of()),
             new PassAtK(4, 4, List.of(1, 2, 4), Examples.CHANNEL, 1, Examples.SAMPLING),
             new ByColumn(
                     "kind", List.of("bf"), new PassAtK(4, 4, List.of(1, 2, 4), Examples.CHANNEL, 1, Examples.SAMPLING)),

@@ -3,6 +3,7 @@ package org.waggle.executor.contract;
 import java.util.stream.Stream;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.episode.EnvironmentReward;
+import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.reward.ExactMatch;
 import org.waggle.executor.reward.Numeric;
 import org.waggle.executor.reward.external.HttpReward;
@@ -11,13 +12,14 @@ import org.waggle.executor.reward.external.TrlReward;
 import org.waggle.executor.reward.math.MathAnswer;
 
 class RewardContractTest extends RewardContract {
-    /** A service, a process of Python and episodes have tests of their own. */
+    /** Services, Python processes, models and episodes have tests of their own. */
     @Override
     protected Stream<Reward> rewards() {
         return ExampleComponents.of(Reward.class)
                 .filter(reward -> !(reward instanceof HttpReward
                         || reward instanceof PythonReward
                         || reward instanceof TrlReward
+                        || reward instanceof ModelJudge
                         || reward instanceof EnvironmentReward));
     }
 

@@ -3,11 +3,15 @@ package org.waggle.executor.objective;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.waggle.executor.objective.ExamplePairs.TWO_ITEMS;
+import static org.waggle.executor.objective.ExamplePairs.assertPair;
+import static org.waggle.executor.objective.ExamplePairs.item;
+import static org.waggle.executor.objective.ExamplePairs.loss;
+import static org.waggle.executor.objective.ExamplePairs.mean;
+import static org.waggle.executor.objective.ExamplePairs.side;
 
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.waggle.common.data.BatchTotals;
 import org.waggle.common.data.GroupId;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.failure.RunException;
@@ -15,51 +19,11 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
 
 class PairObjectivesTest {
-    private static final BatchTotals TWO_ITEMS = new BatchTotals(2, 4, 8, 10);
-
-    private static TrainingItem item(double weight, double label) {
-        return new TrainingItem(new GroupId(1, 0, 3), new int[] {0, 1}, List.of(), weight, label);
-    }
-
-    /** Two tokens that count, with a third between that doesn't. */
-    private static TokenArrays side(double logp, double refLogp) {
-        return new TokenArrays(
-                new float[] {(float) logp, -7, 0},
-                new float[3],
-                new float[] {0, -9, (float) refLogp},
-                new float[3],
-                new float[3],
-                new boolean[] {true, false, true});
-    }
-
-    /** Sums of log-probabilities -2 and -6 against -3 and -5 under the reference: gains 1 and -1. */
-    private static ItemLoss loss(PairObjective objective, double label) {
-        return objective.loss(item(1, label), List.of(side(-2, -3), side(-6, -5)), TWO_ITEMS);
-    }
-
-    private static void assertPair(ItemLoss loss, double value, double chosen, double rejected) {
-        assertThat(loss.loss()).isCloseTo(value / 2, within(1e-6));
-        assertThat(loss.derivatives().get(0).logp())
-                .containsExactly(new float[] {(float) chosen / 2, 0, (float) chosen / 2}, within(1e-6f));
-        assertThat(loss.derivatives().get(1).logp())
-                .containsExactly(new float[] {(float) rejected / 2, 0, (float) rejected / 2}, within(1e-6f));
-    }
-
-    private static double mean(ItemLoss loss, String name) {
-        return Objects.requireNonNull(loss.sums().means().get(name), name);
-    }
-
     @Test
     void withoutTheirLengthGainsAreThoseOfAToken() {
         // Mean gains 0.5 and -0.5: margin 0.5 × 1.
         double wrong = 1 / (1 + Math.exp(0.5));
         assertPair(loss(new Dpo(0.5, true), 1), -Math.log(1 - wrong), -0.25 * wrong, 0.25 * wrong);
-    }
-
-    @Test
-    void rediPushesNoFurtherThanItsFloor() {
-        // The other side's mean log-probability is -3: with a floor of -2 it counts as that, and isn't pushed.
-        assertPair(loss(new Redi(0.8, -2), 1), -0.6, -0.5, 0);
     }
 
     @Test
@@ -142,25 +106,6 @@ class PairObjectivesTest {
     }
 
     @Test
-    void rediWeighsTheOtherSideLess() {
-        // Means -1 and -3 of two tokens each: 1 - 0.8 × 3.
-        assertPair(loss(new Redi(0.8, -20), 1), -1.4, -0.5, 0.4);
-        assertPair(loss(new Redi(0, -20), 1), 1, -0.5, 0);
-        assertThat(mean(loss(new Redi(0.8, -20), 1), "rewards/margins")).isEqualTo(2);
-    }
-
-    @Test
-    void rediTakesTheMeanOfEachSide() {
-        TokenArrays brief = new TokenArrays(
-                new float[] {-1}, new float[1], new float[1], new float[1], new float[1], new boolean[] {true});
-        // The same means: the pair costs nothing, and the single token weighs as much as the two.
-        ItemLoss loss = new Redi(1, -20).loss(item(1, 1), List.of(brief, side(-2, 0)), TWO_ITEMS);
-        assertThat(loss.loss()).isZero();
-        assertThat(loss.derivatives().get(0).logp()).containsExactly(-0.5f);
-        assertThat(loss.derivatives().get(1).logp()).containsExactly(0.25f, 0, 0.25f);
-    }
-
-    @Test
     void rewardsAndAccuracyAreReported() {
         ItemLoss right = loss(new Dpo(0.5), 1);
         assertThat(mean(right, "logps/chosen")).isEqualTo(-2);
@@ -198,7 +143,6 @@ class PairObjectivesTest {
         assertThatThrownBy(() -> new Slic(0)).hasMessage("Invalid beta: 0.0 (must be > 0)");
         assertThatThrownBy(() -> new Simpo(0, 1)).hasMessage("Invalid beta: 0.0 (must be > 0)");
         assertThatThrownBy(() -> new Simpo(1, -1)).hasMessage("Invalid margin: -1.0 (must be >= 0)");
-        assertThatThrownBy(() -> new Redi(1.1, -20)).hasMessage("Invalid alpha: 1.1 (must be in [0, 1])");
         assertThatThrownBy(() -> new Orpo(0, 1)).hasMessage("Invalid odds-weight: 0.0 (must be > 0)");
         assertThatThrownBy(() -> new Orpo(1, -1)).hasMessage("Invalid likelihood-weight: -1.0 (must be >= 0)");
     }

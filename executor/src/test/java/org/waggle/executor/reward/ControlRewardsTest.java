@@ -37,20 +37,4 @@ class ControlRewardsTest {
         Reward some = (group, context) -> Scores.of(0, 1, 0.25, 2);
         assertThat(new Inverted(some).score(GROUP, Examples.CONTEXT).values()).containsExactly(1, 0, 0.75, -1);
     }
-
-    @Test
-    void theReplyOfTheProblemIsJudgedAsACompletionOfIt() {
-        Reward length = (group, context) -> Scores.of(group.completions().stream()
-                .mapToDouble(completion -> completion.text().length())
-                .toArray());
-        // The answer of the examples' problem is 2.
-        assertThat(new OfReference(length, "answer")
-                        .score(GROUP, Examples.CONTEXT)
-                        .values())
-                .containsExactly(1, 1, 1, 1);
-        assertThat(new OfReference(length, "model_reply").neededColumns(Set.of("answer", "model_reply")))
-                .contains("model_reply");
-        assertThatThrownBy(() -> new OfReference(length, "reply").score(GROUP, Examples.CONTEXT))
-                .hasMessageStartingWith("Missing value: reply of problem 1+1");
-    }
 }

@@ -11,7 +11,7 @@ public final class Judged {
     private Judged() {}
 
     /** What a reward says of texts. */
-    static double[] by(Reward reward, String... texts) {
+    public static double[] by(Reward reward, String... texts) {
         return reward.score(Examples.group(Examples.PROBLEM, texts), Examples.CONTEXT)
                 .values();
     }

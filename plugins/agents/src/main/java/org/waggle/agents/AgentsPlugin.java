@@ -1,5 +1,6 @@
 package org.waggle.agents;
 
+import org.waggle.agents.composer.GatedByPriority;
 import org.waggle.agents.eef.ExpertRestarts;
 import org.waggle.agents.maze.Maze;
 import org.waggle.agents.maze.Mazes;
@@ -8,6 +9,7 @@ import org.waggle.agents.reward.DistillationBonus;
 import org.waggle.agents.reward.ScoreIncrements;
 import org.waggle.common.spi.Allocator;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
@@ -23,6 +25,7 @@ public final class AgentsPlugin implements Plugin {
                 .add(Reward.class, "score-increments", ScoreIncrements.class)
                 .add(Reward.class, "oni", AnnotatedBonus.class)
                 .add(Reward.class, "rdd", DistillationBonus.class)
+                .add(Composer.class, "gated-by-priority", GatedByPriority.class)
                 .add(Allocator.class, "expert-restarts", ExpertRestarts.class);
     }
 

@@ -1,8 +1,11 @@
 package org.waggle.agents;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.waggle.agents.composer.Gate;
+import org.waggle.agents.composer.GatedByPriority;
 import org.waggle.agents.eef.ExpertRestarts;
 import org.waggle.agents.maze.Maze;
 import org.waggle.agents.maze.Mazes;
@@ -10,10 +13,14 @@ import org.waggle.agents.reward.AnnotatedBonus;
 import org.waggle.agents.reward.DistillationBonus;
 import org.waggle.agents.reward.ScoreIncrements;
 import org.waggle.common.spi.Component;
+import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
+import org.waggle.executor.Examples;
+import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.contract.ComponentContract;
+import org.waggle.executor.contract.ComposerContract;
 import org.waggle.executor.contract.TaskContract;
 import org.waggle.executor.episode.EnvironmentReward;
 import org.waggle.executor.reward.Regex;
@@ -21,6 +28,8 @@ import org.waggle.executor.reward.Regex;
 /** The contracts of the extension points, kept by the components of this module. */
 class AgentsContractTest {
     private static final Mazes MAZES = new Mazes(4, "", 256, 0.2);
+    private static final GatedByPriority GATED = new GatedByPriority(
+            Map.of("other", new Gate(1, 0.5)), new WeightedSum(Map.of(Examples.CHANNEL, 0.5, "other", -2.0)));
 
     @Nested
     class Registered extends ComponentContract {
@@ -34,6 +43,7 @@ class AgentsContractTest {
             Reward environment = new EnvironmentReward("");
             return List.of(
                     MAZES,
+                    GATED,
                     new Maze(12, 0.1, false, List.of("success"), 0.5, 0),
                     new ScoreIncrements(2, "score"),
                     new AnnotatedBonus(
@@ -55,6 +65,14 @@ class AgentsContractTest {
         @Override
         protected Stream<Task> tasks() {
             return Stream.of(MAZES, new Mazes(6, "55,50", 64, 0.3));
+        }
+    }
+
+    @Nested
+    class Composers extends ComposerContract {
+        @Override
+        protected Stream<Composer> composers() {
+            return Stream.of(GATED);
         }
     }
 }

@@ -9,4 +9,4 @@ import org.waggle.common.data.Seed;
  * @param replies number of responses to sample, at least 1
  * @param seed sampling seed, from which each response's seed is derived
  */
-record GenerationRequest(String text, int replies, Seed seed) {}
+public record GenerationRequest(String text, int replies, Seed seed) {}

@@ -6,7 +6,7 @@ package org.waggle.executor.reward.judge;
  * @param text the generated text; may be empty
  * @param flaw user-facing reason why the response is unusable; empty if it is usable
  */
-record GenerationResponse(String text, String flaw) {
+public record GenerationResponse(String text, String flaw) {
     private static final String THOUGHT = "</think>";
 
     /** Returns a response, marked unusable if it was truncated: its last line is then not a verdict. */
@@ -20,7 +20,7 @@ record GenerationResponse(String text, String flaw) {
     }
 
     /** Returns the text after any reasoning block. */
-    String said() {
+    public String said() {
         int thought = text.lastIndexOf(THOUGHT);
         return (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();
     }

@@ -17,7 +17,7 @@ import org.waggle.executor.task.PromptTemplate;
  * @param showsAnswer whether the judge sees the ground truth
  * @param reasoning style of the reasoning before the verdict
  */
-record JudgePrompt(
+public record JudgePrompt(
         String question, String template, String criteriaTemplate, boolean showsAnswer, JudgeReasoning reasoning) {
     private static final String QUESTION = "question";
     private static final String COMPLETION = "completion";
@@ -59,7 +59,7 @@ record JudgePrompt(
     }
 
     /** Returns the prompt that requests a rubric. It shows no completions. */
-    String forCriteria(Problem problem) {
+    public String forCriteria(Problem problem) {
         return (criteriaTemplate.isEmpty() ? FOR_CRITERIA : new PromptTemplate(criteriaTemplate))
                 .filled(Map.of(QUESTION, question, PROMPT, Transcript.of(problem)));
     }
@@ -70,14 +70,14 @@ record JudgePrompt(
      * @param criteria the rubric; empty for none
      * @param line the required last line of the response
      */
-    String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
+    public String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
         // A custom template requests reasoning itself, unless the recipe sets a style.
         boolean isBare = !template.isEmpty() && reasoning == JudgeReasoning.BRIEF;
         return of(problem, completions, criteria, isBare ? line.wanted() : reasoning.instruction(line));
     }
 
     /** Returns the judging prompt with a custom instruction on the response format. */
-    String of(Problem problem, List<String> completions, String criteria, String instruction) {
+    public String of(Problem problem, List<String> completions, String criteria, String instruction) {
         String answer = showsAnswer ? problem.answer() : "";
         if (template.isEmpty()) {
             return usual(Transcript.of(problem), answer, criteria, completions) + "\n\n" + instruction;

@@ -26,7 +26,7 @@ public enum JudgeReasoning {
     }
 
     /** Whether a response has the requested structure. A chat template may have opened the think tag. */
-    boolean isFollowedBy(GenerationResponse reply) {
+    public boolean isFollowedBy(GenerationResponse reply) {
         String text = reply.text();
         return switch (this) {
             case BRIEF -> true;

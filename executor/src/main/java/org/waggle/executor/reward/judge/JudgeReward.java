@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Precision;
+import org.waggle.common.data.Remark;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.Check;
@@ -23,8 +26,10 @@ import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.inference.ModelJudge;
+import org.waggle.executor.inference.Prompting;
 import org.waggle.executor.reward.external.Service;
-import org.waggle.executor.reward.judge.ModelReward.Prompting;
 
 /**
  * An LLM judge, whose response ends with a verdict line. With {@code n} parseable votes v, the score is {@code (v₁ + …
@@ -32,8 +37,7 @@ import org.waggle.executor.reward.judge.ModelReward.Prompting;
  *
  * <p>Papers: {@code compares} and {@code votes} follow DeepSeek-GRM (arXiv:2504.02495), which sums grades from 1 to 10
  * over votes with shuffled completions; here they are averaged. {@code criteria} follows OpenRubrics
- * (arXiv:2510.07743), where a model first writes a rubric. {@link Critiques} and {@link ContrastiveRubrics} generate
- * training data for such judges.
+ * (arXiv:2510.07743), where a model first writes a rubric.
  */
 @Doc("An LLM judge: prompts a language model for a yes/no verdict or a grade on each completion.")
 public record JudgeReward(
@@ -215,11 +219,20 @@ public record JudgeReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return new Voting(this, generator()).scores(group, context.seed(), UnaryOperator.identity());
+        return score(group, context, UnaryOperator.identity());
+    }
+
+    /**
+     * Scores a group by some of the votes only.
+     *
+     * @param filter receives all votes on the same completions, and returns those that count
+     */
+    public Scores score(Group group, StepContext context, UnaryOperator<List<Vote>> filter) {
+        return new Voting(this, generator()).scores(group, context.seed(), filter);
     }
 
     /** Returns the model, local or served. */
-    TextGenerator generator() {
+    public TextGenerator generator() {
         return asked().<TextGenerator>map(LocalGenerator::new)
                 .orElseGet(() -> new ServedGenerator(
                         new Service(server, headers, timeoutSeconds, retries),
@@ -228,12 +241,12 @@ public record JudgeReward(
     }
 
     /** Returns the builder of its prompts. */
-    JudgePrompt text() {
+    public JudgePrompt text() {
         return new JudgePrompt(question, prompt, criteriaPrompt, showsAnswer, reasoning);
     }
 
     /** Returns the settings for a number of samples of one judgement: greedy decoding for a single one. */
-    SamplingSettings settings(int samples) {
+    public SamplingSettings settings(int samples) {
         return samples > 1
                 ? sampling
                 : new SamplingSettings(
@@ -247,12 +260,19 @@ public record JudgeReward(
     }
 
     /** Returns the value of a component's key {@code judge}, which must be an LLM judge. */
-    static JudgeReward of(Reward judge) {
+    public static JudgeReward of(Reward judge) {
         Check.that(
                 judge instanceof JudgeReward,
                 "judge",
                 judge.getClass().getSimpleName(),
                 "must be a reward of the type judge");
         return (JudgeReward) judge;
+    }
+
+    /** Returns no score for any completion, because of a failure that affects all of them. */
+    public static Scores failed(int completions, String failure) {
+        double[] none = new double[completions];
+        Arrays.fill(none, Double.NaN);
+        return new Scores(none, new double[completions][0], Collections.nCopies(completions, new Remark("", failure)));
     }
 }

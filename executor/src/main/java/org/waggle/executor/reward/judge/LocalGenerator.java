@@ -9,6 +9,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.StopReason;
 import org.waggle.common.spi.Sampler;
+import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.rollout.CollectedRollout;
 

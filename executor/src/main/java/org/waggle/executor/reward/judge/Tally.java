@@ -1,8 +1,6 @@
 package org.waggle.executor.reward.judge;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.waggle.common.data.Remark;
@@ -28,13 +26,6 @@ final class Tally {
             objections[place] = "";
             words.add(new ArrayList<>());
         }
-    }
-
-    /** Returns no score for any completion, because of a failure that affects all of them. */
-    static Scores failed(int completions, String failure) {
-        double[] none = new double[completions];
-        Arrays.fill(none, Double.NaN);
-        return new Scores(none, new double[completions][0], Collections.nCopies(completions, new Remark("", failure)));
     }
 
     /** Records one response's verdicts, mapping them from display order back to the original order. */

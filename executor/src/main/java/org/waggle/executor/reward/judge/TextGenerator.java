@@ -5,7 +5,7 @@ import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.data.Seed;
 
 /** Generates text with a local or served language model. */
-interface TextGenerator {
+public interface TextGenerator {
     /** Returns the responses in order, [questions][responses]. Deterministic for a local model. */
     List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings);
 

@@ -15,11 +15,11 @@ import org.waggle.common.failure.OneLine;
  * @param form the format of each verdict
  * @param completions how many are judged at once, at least 1
  */
-record VerdictLine(VerdictForm form, int completions) {
+public record VerdictLine(VerdictForm form, int completions) {
     private static final int SHOWN = 80;
 
     /** Returns the format instruction for the judge's prompt. */
-    String wanted() {
+    public String wanted() {
         return "End with a line that has only " + content();
     }
 
@@ -32,12 +32,12 @@ record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns the line for scores in [0, 1], [completions]. */
-    String text(double... scores) {
+    public String text(double... scores) {
         return DoubleStream.of(scores).mapToObj(form::verdict).collect(Collectors.joining(", "));
     }
 
     /** Returns the scores in a response, [completions]; empty if a verdict is missing, invalid or contradicted. */
-    Optional<double[]> scores(GenerationResponse reply) {
+    public Optional<double[]> scores(GenerationResponse reply) {
         if (!reply.flaw().isEmpty()) {
             return Optional.empty();
         }
@@ -67,7 +67,7 @@ record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns a message that explains why a response has no scores. */
-    String objection(GenerationResponse reply) {
+    public String objection(GenerationResponse reply) {
         String last = last(reply);
         String shown = last.length() <= SHOWN ? last : "…" + last.substring(last.length() - SHOWN);
         return reply.flaw().isEmpty()

@@ -1,5 +1,7 @@
 package org.waggle.executor.reward.judge;
 
+import org.waggle.common.data.Seed;
+
 /**
  * One response of an LLM judge.
  *
@@ -8,8 +10,14 @@ package org.waggle.executor.reward.judge;
  * @param reply the response
  * @param line the format of its verdict
  */
-record Vote(Ballot ballot, String prompt, GenerationResponse reply, VerdictLine line) {
-    boolean isReadable() {
+public record Vote(Ballot ballot, String prompt, GenerationResponse reply, VerdictLine line) {
+    /** Returns the seed of the request that it answers. */
+    public Seed seed() {
+        return ballot.seed();
+    }
+
+    /** Returns whether its verdict can be parsed. */
+    public boolean isReadable() {
         return line.scores(reply).isPresent();
     }
 }

@@ -29,7 +29,7 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         }
         GenerationResponse rubric = rubric(group.problem(), seed);
         if (rubric.said().isEmpty() && !rubric.flaw().isEmpty()) {
-            return redacted(Tally.failed(group.size(), rubric.flaw()));
+            return redacted(JudgeReward.failed(group.size(), rubric.flaw()));
         }
         StepPrefixes shown = StepPrefixes.of(group, new ReasoningSteps(judge.separator()));
         Tally tally = new Tally(shown.texts().size(), judge.votes());

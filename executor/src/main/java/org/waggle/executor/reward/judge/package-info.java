@@ -1,3 +1,5 @@
-/** Models that judge. */
-@org.jspecify.annotations.NullMarked
+/** The LLM judge: prompts a local or served language model, and parses its verdicts. */
+@NullMarked
 package org.waggle.executor.reward.judge;
+
+import org.jspecify.annotations.NullMarked;

@@ -26,9 +26,7 @@ import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.Gate;
 import org.waggle.executor.composer.Gated;
-import org.waggle.executor.composer.GatedByPriority;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.guard.Guarded;
@@ -101,13 +99,11 @@ class TrlRewardTest {
         ChannelWorker channels = channels(Map.of("f", digitsOnly(), "math", new MathAnswer()));
         Composer sum = new WeightedSum(Map.of("f", 0.0, "math", 1.0));
 
-        for (Composer gated :
-                List.of(new Gated("f", 5, 0, sum), new GatedByPriority(Map.of("f", new Gate(1, 5)), sum))) {
-            assertThat(new ScoreWorker(channels, new Guarded<>("gate", gated, 30))
-                            .score(Examples.group(SUM, "2", "It is 2"))
-                            .rewards())
-                    .containsExactly(0, 1);
-        }
+        Composer gated = new Gated("f", 5, 0, sum);
+        assertThat(new ScoreWorker(channels, new Guarded<>("gate", gated, 30))
+                        .score(Examples.group(SUM, "2", "It is 2"))
+                        .rewards())
+                .containsExactly(0, 1);
     }
 
     @Test

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.waggle.agents.Played;
+import org.waggle.agents.composer.Gate;
+import org.waggle.agents.composer.GatedByPriority;
 import org.waggle.agents.reward.ScoreIncrements;
 import org.waggle.agents.reward.Unsampled;
 import org.waggle.common.data.Action;
@@ -22,8 +24,6 @@ import org.waggle.common.episode.Trajectory;
 import org.waggle.common.spi.Composer;
 import org.waggle.common.spi.Episode;
 import org.waggle.executor.Examples;
-import org.waggle.executor.composer.Gate;
-import org.waggle.executor.composer.GatedByPriority;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.episode.EnvironmentReward;
 

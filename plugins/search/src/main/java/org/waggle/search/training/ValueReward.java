@@ -22,12 +22,12 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.gradient.SequenceValues;
+import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.inference.ModelJudge;
+import org.waggle.executor.inference.Prompting;
 import org.waggle.executor.objective.Logistic;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.reward.judge.JudgeModel;
-import org.waggle.executor.reward.judge.ModelJudge;
-import org.waggle.executor.reward.judge.ModelReward;
 
 /**
  * Reads a value model at the last token of a completion. One that has not ended gets no end token, unlike from a reward
@@ -123,13 +123,7 @@ public record ValueReward(
     @Override
     public Optional<JudgeModel> asked() {
         return Optional.of(new JudgeModel(
-                model,
-                JudgeModel.Answer.VALUES,
-                ModelReward.Prompting.AUTO,
-                Map.of(),
-                precision,
-                quantization,
-                threads));
+                model, JudgeModel.Answer.VALUES, Prompting.AUTO, Map.of(), precision, quantization, threads));
     }
 
     @Override

@@ -1,0 +1,139 @@
+package org.waggle.executor.reward.model;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Remark;
+import org.waggle.common.data.Scores;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.gradient.CompletionEncoder;
+import org.waggle.executor.gradient.ReasoningSteps;
+import org.waggle.executor.gradient.SequenceValues;
+import org.waggle.executor.inference.JudgeModel;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Pooling;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.reward.MemberScores;
+import org.waggle.executor.reward.model.ModelReward.Embedded;
+import org.waggle.executor.reward.model.ModelReward.OfSteps;
+import org.waggle.executor.reward.model.ModelReward.Output;
+
+/** Scores the completions of a problem with an open reward model. */
+final class RewardScorer {
+    private final ModelReward reward;
+    private final OpenPolicy model;
+    private final ScoreHead head;
+    private final Pooling pooling;
+    private final Prompts prompts;
+
+    RewardScorer(ModelReward reward, OpenPolicy model) {
+        reward.validate(model.spec());
+        this.reward = reward;
+        this.model = model;
+        this.head = ScoreHead.of(reward, model.spec());
+        ClassifierConfig config = ClassifierConfig.of(model.spec().files()).withInput(reward.input());
+        this.pooling = new Pooling(config.padding());
+        this.prompts = model.spec().shape().isEncoder()
+                ? model.prompts()
+                        .encoded(TokenizerCache.encoderFormat(
+                                model.spec(), reward.truncate() ? config.truncating() : config))
+                : model.prompts();
+    }
+
+    /** Takes texts and not tokens, as the policy may have another tokenizer. */
+    Scores score(Problem problem, List<String> completions) {
+        List<TrainingSequence> sequences = sequences(problem, completions);
+        float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(model.policy(), sequences);
+        double[] scores = new double[values.length];
+        double[][] stepScores = new double[values.length][0];
+        List<Remark> remarks = new ArrayList<>();
+        for (int i = 0; i < scores.length; i++) {
+            List<double[]> logits = logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)));
+            double[] steps = logits.stream()
+                    .mapToDouble(step -> head.score(step, reward.output()))
+                    .toArray();
+            scores[i] = hasSteps() ? aggregated(steps, logits) : steps[0];
+            stepScores[i] = hasSteps() ? steps : stepScores[i];
+            remarks.add(perHead(logits));
+        }
+        return new Scores(scores, stepScores, remarks);
+    }
+
+    private boolean hasSteps() {
+        return !reward.separator().isEmpty();
+    }
+
+    /** As {@link #score}, for a decoder that scores whole completions. */
+    List<Embedded> embed(Problem problem, List<String> completions) {
+        List<TrainingSequence> sequences = sequences(problem, completions);
+        float[][][] values =
+                new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).withHiddenStates(model.policy(), sequences);
+        int labels = model.spec().shape().values();
+        return IntStream.range(0, values.length)
+                .mapToObj(i -> logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)))
+                        .get(0))
+                .map(row -> new Embedded(
+                        head.logOdds(Arrays.copyOf(row, labels)), Arrays.copyOfRange(row, labels, row.length)))
+                .toList();
+    }
+
+    private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
+        CompletionEncoder replies = new CompletionEncoder(prompts);
+        List<TrainingSequence> sequences =
+                completions.stream().map(text -> replies.reply(problem, text)).toList();
+        JudgeModel.requireFits(
+                sequences, "reward model " + reward.model(), model.spec().shape());
+        return sequences;
+    }
+
+    /** Returns the number of tokens up to each scored position, [steps]. */
+    private int[] ends(int[] tokens, String text) {
+        int end = pooling.length(tokens);
+        return hasSteps()
+                ? new ReasoningSteps(reward.separator()).ends(model.tokenizer(), Arrays.copyOf(tokens, end), text)
+                : new int[] {end};
+    }
+
+    /** Picks [steps][labels] from [labels][tokens + 1]. */
+    private static List<double[]> logits(float[][] values, int[] ends) {
+        return IntStream.of(ends)
+                .mapToObj(end ->
+                        Stream.of(values).mapToDouble(label -> label[end]).toArray())
+                .toList();
+    }
+
+    private double aggregated(double[] steps, List<double[]> logits) {
+        OfSteps rule = reward.ofSteps();
+        double[] logOdds = logits.stream().mapToDouble(head::logOdds).toArray();
+        return switch (rule) {
+            case LEAST, MOST, MEAN, LAST -> rule.of(steps);
+            case SHARE, MEAN_ODDS -> rule.of(logOdds);
+            case GEOMETRIC_MEAN ->
+                reward.output() == Output.LOG_PROBABILITY ? Math.log(rule.of(logOdds)) : rule.of(logOdds);
+            case PRODUCT ->
+                reward.output() == Output.LOG_PROBABILITY
+                        ? DoubleStream.of(logOdds).map(ScoreHead::logSigmoid).sum()
+                        : rule.of(logOdds);
+        };
+    }
+
+    /** Lists the logit of each head of an ensemble as JSON, for queries on the rollouts table. */
+    private Remark perHead(List<double[]> logits) {
+        int count = logits.get(0).length;
+        if (count == 1 || head.label().isPresent()) {
+            return Remark.NONE;
+        }
+        double[] each = IntStream.range(0, count)
+                .mapToObj(index ->
+                        logits.stream().mapToDouble(step -> step[index]).toArray())
+                .mapToDouble(steps -> hasSteps() ? reward.ofSteps().of(steps) : steps[0])
+                .toArray();
+        return MemberScores.remark(each);
+    }
+}

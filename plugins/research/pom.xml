@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>org.waggle</groupId><artifactId>waggle</artifactId><version>0.1.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>waggle-research</artifactId>
+  <name>Waggle Research</name>
+  <description>Experimental components and methods, each from a single paper</description>
+
+  <dependencies>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+  </dependencies>
+
+  <profiles>
+    <!-- Takes the place of the next one: without tests there is no such jar. -->
+    <profile><id>quick</id></profile>
+    <!-- The contracts of the axes, for the tests. -->
+    <profile>
+      <id>contracts</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <dependencies>
+        <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

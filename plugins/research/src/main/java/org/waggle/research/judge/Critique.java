@@ -1,0 +1,64 @@
+package org.waggle.research.judge;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Remark;
+import org.waggle.common.data.Scores;
+import org.waggle.executor.reward.judge.TextGenerator;
+
+/**
+ * A response of an LLM judge as a training example. Rewards store them in {@code extra['critiques']} of the rollouts
+ * table, as a JSON array of objects with these fields.
+ *
+ * @param prompt the judge's prompt, without any hint
+ * @param completion its response
+ * @param correct whether the response agrees with the label or the consensus
+ * @param hinted whether it was sampled with the correct verdict in the prompt
+ * @param kept whether it is selected for SFT
+ */
+record Critique(String prompt, String completion, boolean correct, boolean hinted, boolean kept) {
+    private static final String COLUMN = "critiques";
+
+    /** Returns a correct response that is selected for SFT. */
+    static Critique selected(String prompt, String completion) {
+        return new Critique(prompt, completion, true, false, true);
+    }
+
+    /** Returns the column that holds critiques, without the generator's secrets. */
+    static Map<String, String> column(List<Critique> critiques, TextGenerator generator) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        critiques.forEach(critique -> json.addObject()
+                .put("prompt", critique.prompt)
+                .put("completion", generator.redacted(critique.completion))
+                .put("correct", critique.correct)
+                .put("hinted", critique.hinted)
+                .put("kept", critique.kept));
+        return Map.of(COLUMN, json.toString());
+    }
+
+    /**
+     * Returns one score for all of a group's completions; the first of them stores the critiques, and counts the kept
+     * ones.
+     */
+    static Scores ofGroup(Group group, double score, String words, List<Critique> critiques, TextGenerator generator) {
+        double[] values = new double[group.size()];
+        Arrays.fill(values, score);
+        List<Remark> remarks = new ArrayList<>(Collections.nCopies(group.size(), new Remark(words, "")));
+        double kept = (double) critiques.stream().filter(Critique::kept).count();
+        remarks.set(
+                0,
+                new Remark(
+                        words,
+                        "",
+                        true,
+                        critiques.isEmpty() ? Map.of() : column(critiques, generator),
+                        Map.of("critiques/kept", List.of(kept))));
+        return new Scores(values, new double[group.size()][0], remarks);
+    }
+}

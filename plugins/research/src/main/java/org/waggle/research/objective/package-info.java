@@ -1,0 +1,5 @@
+/** Losses for policies and reward models. */
+@NullMarked
+package org.waggle.research.objective;
+
+import org.jspecify.annotations.NullMarked;
