@@ -11,6 +11,7 @@ import org.waggle.common.failure.NoExec;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
+import org.waggle.driver.cli.training.StopNotice;
 import org.waggle.driver.files.ClusterFailures;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;

@@ -1,4 +1,4 @@
-/** The command line: the only place that writes to the terminal. */
+/** The entry point of the command line, and its error reporting. Each subpackage holds a group of commands. */
 @NullMarked
 package org.waggle.driver.cli;
 

@@ -24,6 +24,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.StoredPrompts;
 import org.waggle.common.recipe.ToolFormat;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.ModelOptions;
+import org.waggle.driver.cli.option.Storages;
 import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ScoredToken;

@@ -8,14 +8,14 @@ import java.io.InputStream;
 import java.io.PrintStream;
 
 /** What a command answered in this process. */
-record Said(int code, String out, String err) {
+public record Said(int code, String out, String err) {
     /** Runs a command with something on its standard input. */
-    static Said to(String input, String... command) {
+    public static Said to(String input, String... command) {
         return to(input.getBytes(UTF_8), command);
     }
 
     /** Runs a command with some bytes on its standard input. */
-    static Said to(byte[] input, String... command) {
+    public static Said to(byte[] input, String... command) {
         InputStream oldIn = System.in;
         PrintStream oldOut = System.out;
         PrintStream oldErr = System.err;

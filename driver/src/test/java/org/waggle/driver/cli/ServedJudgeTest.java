@@ -30,6 +30,7 @@ import org.waggle.common.data.TokenTrace;
 import org.waggle.common.recipe.FailedReward;
 import org.waggle.common.recipe.RewardRecipe;
 import org.waggle.common.spi.StepContext;
+import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.reward.judge.ChatServer;
 import org.waggle.executor.score.ChannelWorker;

@@ -1,0 +1,272 @@
+package org.waggle.driver.cli.evaluation;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.CheckpointStore;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.driver.cli.option.ModelOptions;
+import org.waggle.driver.cli.option.PrecisionOption;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.cli.option.TaskFiles;
+import org.waggle.driver.evaluation.Measurements;
+import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.run.Evaluation;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.ModelLoss;
+import org.waggle.driver.stage.Measurement;
+import org.waggle.driver.stage.StopSignal;
+import org.waggle.executor.evaluator.CombinedEvaluator;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.inference.InferenceGenerator;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.score.SamplerRunner;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code waggle evaluate}: evaluates a model on held-out problems, or a reward function, reward model or LLM judge. */
+@Command(
+        name = "evaluate",
+        description = {
+            "Evaluates a model, a reward function, a reward model or an LLM judge.",
+            "By default, reports the evaluators and the validation loss of the run's",
+            "recipe or of --recipe. --task reports pass@k and maj@k with standard errors",
+            "over problems, and uses Spark only to read datasets. --ranked and --fool",
+            "evaluate a reward."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  waggle evaluate runs/arithmetic-grpo",
+            "  waggle evaluate runs/arithmetic-grpo --checkpoint 240",
+            "  waggle evaluate runs/swarm-arithmetic --node ben",
+            "  waggle evaluate path/to/model --recipe recipes/arithmetic-grpo.yaml",
+            "  waggle evaluate --model path/to/model --task tasks/sums.yaml --k 1,4 --json",
+            "  waggle evaluate DIR --task tasks.jsonl --environment env.yaml --reward math",
+            "  waggle evaluate --ranked scores.jsonl --json",
+            "  waggle evaluate --ranked answers.jsonl --reward math",
+            "  waggle evaluate --fool --reward math --task tasks/sums.yaml"
+        })
+public final class EvaluateCommand implements Callable<Integer> {
+    @Mixin
+    private RecipeOptions recipes = new RecipeOptions();
+
+    @Mixin
+    private SparkOptions spark = new SparkOptions();
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "RUN|DIR",
+            description = "A model folder, a Hub id, or a run folder (uses its final model).")
+    private @Nullable String run;
+
+    @Option(
+            names = "--model",
+            paramLabel = "RUN|DIR",
+            description = "Alternative to the positional argument. With --ranked or --fool, provides the tokenizer"
+                    + " for rewards that count tokens.")
+    private @Nullable String model;
+
+    @Mixin
+    private ModelOptions choice = new ModelOptions();
+
+    @Option(
+            names = "--recipe",
+            paramLabel = "FILE",
+            description = "Recipe whose task and evaluators are used, instead of the run's.")
+    private @Nullable Path recipe;
+
+    @Mixin
+    private TaskOptions task = new TaskOptions();
+
+    @Mixin
+    private JudgeOptions judge = new JudgeOptions();
+
+    @Mixin
+    private PrecisionOption precision = new PrecisionOption();
+
+    @Spec
+    private CommandSpec command;
+
+    @Override
+    public Integer call() {
+        requireTaskForItsOptions();
+        if (judge.isGiven()) {
+            return measureReward();
+        }
+        String source = source();
+        if (task.isGiven()) {
+            return measure(source);
+        }
+        RunFolders folders = new RunFolders(spark.storage());
+        Recipe read = judged(source, folders, recipe(source, folders));
+        Model model = choice.readFor(read, spark.storage(), source);
+
+        Optional<RunFolder> own = Optional.of(source)
+                .filter(name -> recipe == null && folders.isRun(name))
+                .map(folders::open);
+        Optional<ModelLoss> loss = own.isPresent() ? lossOfRun(source, folders, read) : ModelLoss.of(read, model);
+        if (read.evaluators().isEmpty() && loss.isEmpty()) {
+            throw RunException.input(
+                    "Missing value: evaluators (the recipe defines none, and no validation loss for this model; see validation.loss and task.held-out)");
+        }
+        try (JavaSparkContext context = spark.open("evaluate")) {
+            Evaluation.Subject subject = new Evaluation.Subject(model, choice.checkpoint(), loss);
+            SortedMap<String, Measurement> measured =
+                    Evaluation.run(context, read, subject, data(source, folders, read), own, StopSignal.never());
+            if (measured.isEmpty() && read.evaluators().isEmpty()) {
+                throw RunException.input("Cannot evaluate %s: no row is held out (set task.held-out)", source);
+            }
+            System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
+        }
+        return 0;
+    }
+
+    private Optional<ModelLoss> lossOfRun(String source, RunFolders folders, Recipe read) {
+        return ModelLoss.of(
+                        read,
+                        folders.storage(),
+                        folders.open(source),
+                        folders.modelFolder(source, choice.choice()).folder())
+                .map(loss -> isAsStored(
+                                source,
+                                folders,
+                                read,
+                                it -> it.phases().stream()
+                                        .map(PhaseRecipe::task)
+                                        .toList())
+                        ? loss
+                        : loss.withoutSnapshot());
+    }
+
+    private int measureReward() {
+        judge.check(command);
+        ModelSpec counted = model == null ? null : opened(model).spec();
+        JudgeEvaluation evaluation =
+                new JudgeEvaluation(task, new Seed(recipes.seed().orElse(0)), counted);
+        try (LazySpark lazy = spark.lazily("evaluate")) {
+            System.out.print(judge.ranked()
+                    .map(file -> evaluation.ranked(
+                            file, judge.threshold(command, task.threshold()), judge.comparesFilters()))
+                    .orElseGet(() -> evaluation.fooled(new TaskFiles(lazy))));
+        }
+        return 0;
+    }
+
+    private Recipe judged(String source, RunFolders folders, Recipe read) {
+        return recipe == null && folders.isRun(source)
+                ? Evaluation.ofRun(
+                        read,
+                        new CheckpointStore(
+                                folders.storage(), folders.open(source).checkpoints()))
+                : read;
+    }
+
+    private void requireTaskForItsOptions() {
+        if (task.environment().isGiven() && (judge.isGiven() || !task.isGiven())) {
+            throw RunException.input(
+                    "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
+                            + " environment; change that with --set environment=SPEC)");
+        }
+        if (task.hasSampler()
+                && (judge.isGiven() || !task.isGiven() || task.environment().isGiven())) {
+            throw RunException.input(
+                    "Invalid --sampler: it needs a model and --task, without --environment (in a recipe, use an"
+                            + " evaluator of type search)");
+        }
+    }
+
+    private String source() {
+        String source = run == null ? model : run;
+        if (source == null || (run != null && model != null)) {
+            throw RunException.input("Invalid command: evaluate takes a RUN|DIR or --model RUN|DIR (exactly one)");
+        }
+        return source;
+    }
+
+    private int measure(String source) {
+        if (recipe != null) {
+            throw RunException.input("Invalid command: evaluate takes --recipe or --task (exactly one)");
+        }
+        TaskRecipe spec = task.recipe();
+        InferenceModel opened = opened(source);
+        Optional<EnvironmentSpec> named = task.environment().read(spark, source);
+        Environment environment = named.map(it -> it.recipe().environment()).orElse(new Environment.None());
+        try (LazySpark lazy = spark.lazily("evaluate")) {
+            // Bound together, because a reward may query the environment's tables.
+            Bound bound = lazy.withTables(new Bound(environment, spec), named.flatMap(EnvironmentSpec::run));
+            TaskRecipe read = new TaskFiles(lazy).read(bound.task(), opened.spec(), bound.environment());
+            return measure(opened, read, named.map(it -> it.runner(bound.environment())));
+        }
+    }
+
+    private record Bound(Environment environment, TaskRecipe task) {}
+
+    private InferenceModel opened(String source) {
+        return task.formatted(precision.applyTo(choice.read(spark.storage(), source)));
+    }
+
+    private int measure(InferenceModel opened, TaskRecipe spec, Optional<EpisodeRunner> episodes) {
+        Seed seed = new Seed(recipes.seed().orElse(0));
+        try (InferenceGenerator local = InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint)) {
+            CombinedEvaluator evaluator = task.evaluator(spec, local, seed);
+            Optional<SamplerRunner> search =
+                    task.sampler(spark.surroundings(), opened.spec(), evaluator.sampling(), seed);
+            SortedMap<String, Measurement> measured = new TaskEvaluation(
+                            spec, evaluator, seed, task.timeout(), episodes, search)
+                    .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));
+            System.out.print(task.json() ? Measurements.json(measured) : Measurements.table(measured));
+        }
+        return 0;
+    }
+
+    /** Returns the run's dataset snapshot, if the recipe's task is the same as the run's. */
+    private static Optional<org.apache.hadoop.fs.Path> data(String source, RunFolders folders, Recipe recipe) {
+        return Optional.of(source)
+                .filter(run -> DerivedTask.source(recipe.task()) instanceof RowTask && folders.isRun(run))
+                .filter(run -> isAsStored(run, folders, recipe, Recipe::task))
+                .map(folders::data);
+    }
+
+    private static boolean isAsStored(String run, RunFolders folders, Recipe recipe, Function<Recipe, Object> part) {
+        try {
+            return part.apply(RecipeOptions.complete(run + "/recipe.yaml", folders.recipe(run), List.of()))
+                    .equals(part.apply(recipe));
+        } catch (RunException e) {
+            // The stored recipe may name a class from a missing jar that this evaluation doesn't need.
+            return false;
+        }
+    }
+
+    private Recipe recipe(String source, RunFolders folders) {
+        List<String> overrides = precision.after(recipes.overrides());
+        return recipe == null
+                ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
+                : RecipeOptions.read(
+                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)), overrides, spark.surroundings());
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands that evaluate a model or a reward. */
+@NullMarked
+package org.waggle.driver.cli.evaluation;
+
+import org.jspecify.annotations.NullMarked;

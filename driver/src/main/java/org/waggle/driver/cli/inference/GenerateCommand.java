@@ -1,0 +1,304 @@
+package org.waggle.driver.cli.inference;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Chat;
+import org.waggle.common.data.Completion;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.LoggedMetrics;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.episode.Chats;
+import org.waggle.common.episode.Trajectory;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Sampler;
+import org.waggle.driver.cli.option.EnvironmentOption;
+import org.waggle.driver.cli.option.GenerationOptions;
+import org.waggle.driver.cli.option.GpuOption;
+import org.waggle.driver.cli.option.ModelOptions;
+import org.waggle.driver.cli.option.PrecisionOption;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.cli.option.Storages;
+import org.waggle.driver.phase.MediaCheck;
+import org.waggle.driver.report.TranscriptLine;
+import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.inference.InferenceGenerator;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.policy.OpenPolicy;
+import org.waggle.executor.score.SamplerRunner;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code waggle generate}: generates completions for prompts. */
+@Command(
+        name = "generate",
+        description = {
+            "Generates completions for text or chat prompts, without Spark.",
+            "A single completion is streamed as it is generated. With --environment, each",
+            "prompt opens an episode, and its transcript is printed. A diffusion model writes",
+            "its images to --out."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  waggle generate runs/arithmetic-grpo \"47+85=\" \"12+9=\" --temperature 0",
+            "  waggle generate --model path/to/model --chat \"What is 12 + 30?\"",
+            "  waggle generate runs/agent --environment runs/agent \"Who is customer 7?\"",
+            "  waggle generate runs/arithmetic-grpo \"47+85=\" --sampler majority-vote",
+            "  waggle generate google/ddpm-cifar10-32 --temperature 0 --out images"
+        })
+public final class GenerateCommand implements Callable<Integer> {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "[RUN|DIR] PROMPT",
+            description = "A model folder, a Hub id, or a run folder (uses its final model), unless --model is set;"
+                    + " then the prompts.")
+    private List<String> words = List.of();
+
+    @Option(
+            names = "--model",
+            paramLabel = "RUN|DIR",
+            description = "Model folder, Hub id or run folder; alternative to the first argument.")
+    private @Nullable String model;
+
+    @Option(names = "--prompt", paramLabel = "TEXT", description = "Plain-text prompt; may be repeated.")
+    private List<String> prompts = List.of();
+
+    @Option(
+            names = "--chat",
+            paramLabel = "TEXT",
+            description = "User message, formatted with the model's chat template; may be repeated.")
+    private List<String> chats = List.of();
+
+    @Option(
+            names = "--system",
+            defaultValue = "",
+            paramLabel = "TEXT",
+            description = "System message for --chat and --environment (default: the one the model was trained with).")
+    private String system = "";
+
+    @Mixin
+    private ModelOptions choice = new ModelOptions();
+
+    @Option(
+            names = "--samples",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Completions per prompt (default: ${DEFAULT-VALUE}).")
+    private int samples;
+
+    @Mixin
+    private GenerationOptions sampling = new GenerationOptions();
+
+    @Mixin
+    private SamplerOptions search = new SamplerOptions();
+
+    @Mixin
+    private OutputOptions outputs = new OutputOptions();
+
+    @Mixin
+    private EnvironmentOption environment = new EnvironmentOption();
+
+    @Mixin
+    private PrecisionOption precision = new PrecisionOption();
+
+    @Mixin
+    private GpuOption gpu = new GpuOption();
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Random seed for sampling (default: ${DEFAULT-VALUE}).")
+    private long seed;
+
+    @Override
+    public Integer call() {
+        InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
+        if (saved.spec().shape() instanceof MediaShape shape) {
+            writeOutputs(outputs.formatted(saved), shape);
+            return 0;
+        }
+        outputs.requireNone();
+        List<Problem> problems = problems();
+        Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
+        if (named.isPresent()) {
+            play(saved, problems, named.get());
+            return 0;
+        }
+        try (InferenceGenerator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
+            SamplingSettings settings =
+                    sampling.settings(open.generation(), open.room(problems), search.areGiven() ? 1 : 0);
+            Seed draws = new Seed(seed).at("generate");
+            if (search.areGiven()) {
+                SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
+                List<Sampler.Request> requests = open.requests(
+                        asConversations(problems), samples, runner.sampler().settings(), draws);
+                printSearched(runner.run(open.policy(), requests, InferenceGenerator.SLOTS));
+            } else if (problems.size() * samples == 1) {
+                stream(open, problems.get(0), settings, draws);
+            } else {
+                print(problems, open.complete(problems, samples, settings, draws));
+            }
+        }
+        return 0;
+    }
+
+    /** Generates media files, using the empty prompt if none is given. */
+    private void writeOutputs(InferenceModel saved, MediaShape shape) {
+        if (!chats.isEmpty()
+                || !system.isEmpty()
+                || environment.read(new SparkOptions(), source()).isPresent()) {
+            throw RunException.input(
+                    "%s", MediaCheck.unsupported("--chat, --system or --environment", shape.mediaType()));
+        }
+        Check.that(samples >= 1, "--samples", samples, "must be >= 1");
+        List<Problem> problems = texts().isEmpty() ? List.of(new Problem("", "", "", Map.of())) : problems();
+        Seed draws = new Seed(seed).at("generate");
+        SamplerRunner runner = search.read(saved.spec(), sampling.ofSteps(shape.usualSteps()), samples, draws);
+        if (sampling.areSet()
+                && Components.find(runner.sampler(), SamplingSettings.class).isEmpty()) {
+            throw RunException.input(
+                    "Invalid --sampler: it takes no sampling options, such as --max-tokens (set its own keys, as in '{type: svdd, steps: 10}')");
+        }
+        OutputFiles files = outputs.files(shape, runner);
+        saved.model().hints().forEach(ModelOptions::printHint);
+        try (OpenPolicy open =
+                saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
+            files.write(open, problems, samples, draws);
+        }
+    }
+
+    private InferenceGenerator open(InferenceModel formatted) {
+        return InferenceGenerator.open(formatted, gpu.ofThisProcess(), ModelOptions::printHint)
+                .today();
+    }
+
+    private void play(InferenceModel saved, List<Problem> problems, EnvironmentSpec named) {
+        if (search.areGiven()) {
+            throw RunException.input(
+                    "Invalid --environment: cannot be combined with --sampler or --reward (episodes are sampled"
+                            + " plainly)");
+        }
+        EpisodeRunner.requireChatTemplate(saved.spec());
+        try (LazySpark spark = new SparkOptions().lazily("generate");
+                InferenceGenerator open = open(saved.chat(system, Map.of()))) {
+            Seed draws = new Seed(seed).at("generate");
+            printEpisodes(open.play(problems, samples, sampling.ofEpisodes(open, 0), draws, named.runner(spark)));
+        }
+    }
+
+    private String source() {
+        if (model == null && words.isEmpty()) {
+            throw RunException.input("Missing value: a model or a run folder (first argument, or --model)");
+        }
+        return model == null ? words.get(0) : model;
+    }
+
+    private List<String> texts() {
+        List<String> texts =
+                new ArrayList<>(words.subList(model == null ? Math.min(1, words.size()) : 0, words.size()));
+        texts.addAll(prompts);
+        return texts;
+    }
+
+    private List<Problem> problems() {
+        List<String> texts = texts();
+        if (texts.isEmpty() == chats.isEmpty()) {
+            throw RunException.input(
+                    texts.isEmpty()
+                            ? "Missing value: a prompt (an argument, --prompt or --chat)"
+                            : "Invalid --chat: cannot be combined with plain-text prompts");
+        }
+        List<String> said = chats.isEmpty() ? texts : chats;
+        return said.stream().map(text -> new Problem(text, text, "", Map.of())).toList();
+    }
+
+    private void stream(InferenceGenerator open, Problem problem, SamplingSettings settings, Seed draws) {
+        System.out.print(shownBefore(problem));
+        StringBuilder said = new StringBuilder();
+        open.stream(problem, settings, draws, piece -> {
+            said.append(piece);
+            System.out.print(piece);
+            System.out.flush();
+        });
+        System.out.println();
+        if (said.isEmpty() && chats.isEmpty() && open.isMadeForChats()) {
+            System.err.println("hint: the completion is empty; this is a chat model, so try --chat");
+        }
+    }
+
+    private void print(List<Problem> problems, List<List<Completion>> completions) {
+        for (int i = 0; i < problems.size(); i++) {
+            for (Completion completion : completions.get(i)) {
+                System.out.println(shownBefore(problems.get(i)) + completion.text());
+            }
+        }
+    }
+
+    /** Puts {@code --chat} and {@code --system} into the problems, where rewards can read them. */
+    private List<Problem> asConversations(List<Problem> problems) {
+        return chats.isEmpty()
+                ? problems
+                : problems.stream()
+                        .map(problem -> new Problem(problem.id(), problem.prompt(), chat(problem), "", Map.of()))
+                        .toList();
+    }
+
+    private Chat chat(Problem problem) {
+        ObjectNode chat = Chats.tree(Chats.of(problem));
+        if (!system.isEmpty()) {
+            chat.withArray(Chats.MESSAGES)
+                    .insertObject(0)
+                    .put(Chats.ROLE, "system")
+                    .put(Chats.CONTENT, system);
+        }
+        return new Chat(chat.toString());
+    }
+
+    private void printSearched(List<Group> groups) {
+        print(
+                groups.stream().map(Group::problem).toList(),
+                groups.stream().map(Group::completions).toList());
+        LoggedMetrics.concat(groups.stream().map(LoggedMetrics::of))
+                .means()
+                .forEach((name, mean) -> System.err.printf(Locale.ROOT, "%s per completion: %.1f%n", name, mean));
+    }
+
+    /** Prints all episodes before it reports the first that failed. */
+    private static void printEpisodes(List<List<Completion>> completions) {
+        List<Completion> all = completions.stream().flatMap(List::stream).toList();
+        for (int i = 0; i < all.size(); i++) {
+            Trajectory episode = Trajectory.of(all.get(i)).orElseThrow();
+            System.out.print(i == 0 ? "" : System.lineSeparator());
+            Player.print(TranscriptLine.opening(episode.opening()));
+            Player.print(TranscriptLine.afterOpening(episode));
+        }
+        all.stream()
+                .flatMap(completion -> Stream.ofNullable(completion.extra().get(Completion.EPISODE_FAILURE)))
+                .findFirst()
+                .ifPresent(failure -> {
+                    throw RunException.input("%s", failure);
+                });
+    }
+
+    /** Returns the text to print before a completion: a plain prompt, or nothing for a chat. */
+    private String shownBefore(Problem problem) {
+        return chats.isEmpty() ? problem.prompt() : "";
+    }
+}

@@ -1,0 +1,59 @@
+package org.waggle.driver.cli.inference;
+
+import java.util.stream.Stream;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.RecipeKeys;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.driver.cli.option.ModelOptions;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.executor.model.RunFolders;
+
+/**
+ * What {@code waggle play} plays. It reads only some keys of the recipe, so that the others need not be usable here.
+ *
+ * @param source a run folder, a YAML file or inline YAML
+ */
+record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions options, RunResolutionContext around) {
+    static PlayedRecipe read(String source, RecipeOptions options, RunResolutionContext around) {
+        return new PlayedRecipe(
+                source, EnvironmentSpec.read(around, "RECIPE", source, options.overrides()), options, around);
+    }
+
+    boolean isInline() {
+        return environment.run().isEmpty() && !EnvironmentSpec.isFile(source);
+    }
+
+    /** Returns some keys of the recipe. */
+    <T extends Record> T part(Class<T> kind) {
+        RecipeText text = text();
+        RecipeReader reader = environment.run().isPresent()
+                ? new RecipeReader(RecipeOptions.components())
+                : new RecipeReader(RecipeOptions.components(), around);
+        return reader.part(kind, text.name(), text.text(), options.overrides());
+    }
+
+    private RecipeText text() {
+        if (environment.run().isPresent()) {
+            return new RecipeText(source + "/recipe.yaml", new RunFolders(around.storage()).recipe(source));
+        }
+        return isInline() ? new RecipeText("RECIPE", source) : RecipeText.of(source, around.storage());
+    }
+
+    /** Returns its rewards; none, with a hint, if they cannot be read. */
+    PlayedRewards rewards() {
+        RecipeText text = text();
+        if (Stream.concat(RecipeKeys.of(text.name(), text.text()).keySet().stream(), options.overrides().stream())
+                .noneMatch(key -> key.startsWith("rewards"))) {
+            return PlayedRewards.NONE;
+        }
+        try {
+            return part(PlayedRewards.class);
+        } catch (RunException e) {
+            ModelOptions.printHint("the recipe's rewards are not shown: " + e.getMessage());
+            return PlayedRewards.NONE;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package org.waggle.driver.cli.inference;
+
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.run.SamplerSpec;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.score.SamplerRunner;
+import picocli.CommandLine.Option;
+
+/** The sampler of {@code generate}. */
+final class SamplerOptions {
+    @Option(
+            names = "--sampler",
+            paramLabel = "SPEC",
+            description =
+                    "A sampler as in a recipe, such as best-of-n or fk-steering (default: plain). The sampling options"
+                            + " fill in its settings, at temperature 1 by default.")
+    private @Nullable String sampler;
+
+    @Option(
+            names = "--reward",
+            paramLabel = "SPEC",
+            description = "The reward that the sampler optimizes. For images, metadata.jsonl reports it.")
+    private String reward = "";
+
+    boolean areGiven() {
+        return sampler != null || !reward.isEmpty();
+    }
+
+    /** Reads and validates both; see {@link SamplerSpec#read}. */
+    SamplerRunner read(ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
+        return new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--reward", reward)
+                .read(new SparkOptions().surroundings(), model, settings, samples, seed);
+    }
+}

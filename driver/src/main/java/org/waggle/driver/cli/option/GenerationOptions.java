@@ -1,0 +1,119 @@
+package org.waggle.driver.cli.option;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.inference.InferenceGenerator;
+import org.waggle.executor.tokenizer.Tokenizer;
+import picocli.CommandLine.Option;
+
+/** Sampling options of the commands that generate. Defaults come from {@code generation_config.json}. */
+public final class GenerationOptions {
+    private static final int MAX_TOKENS = 256;
+
+    @Option(
+            names = "--temperature",
+            paramLabel = "N",
+            description = "Sampling temperature; 0 is greedy decoding (default: the model's, else 0 to"
+                    + " generate, 1 to evaluate).")
+    private @Nullable Double temperature;
+
+    @Option(
+            names = "--top-k",
+            paramLabel = "N",
+            description = "Top-k sampling: keeps the k most likely tokens; 0 keeps all (default: the model's, else 0).")
+    private @Nullable Integer topK;
+
+    @Option(
+            names = "--top-p",
+            paramLabel = "N",
+            description = "Nucleus sampling: keeps the most likely tokens up to this cumulative probability"
+                    + " (default: the model's).")
+    private @Nullable Double topP;
+
+    @Option(
+            names = "--min-p",
+            paramLabel = "N",
+            description =
+                    "Drops tokens whose probability is below this fraction of the top token's (default: the model's).")
+    private @Nullable Double minP;
+
+    @Option(
+            names = "--max-tokens",
+            paramLabel = "N",
+            description = "Maximum completion length in tokens (default: the model's, else 256, limited by the context"
+                    + " length). In an episode, of all turns and observations (default: 1024, at most half the"
+                    + " context). For a diffusion model, the denoising steps.")
+    private @Nullable Integer maxTokens;
+
+    @Option(
+            names = "--stop",
+            paramLabel = "TEXT",
+            description = "Stop sequence, excluded from the completion; may be repeated.")
+    private List<String> stop = List.of();
+
+    /**
+     * Resolves the sampling settings.
+     *
+     * @param generation content of the model's {@code generation_config.json}
+     * @param room context tokens left after the longest prompt
+     * @param usual temperature if no option sets one and the model does not enable {@code do_sample}
+     */
+    public SamplingSettings settings(JsonNode generation, int room, double usual) {
+        return withLength(generation, fitting(generation, room), usual);
+    }
+
+    /**
+     * Returns the settings for episodes. Ignores the model's completion limit, which does not allow for observations.
+     */
+    public SamplingSettings ofEpisodes(InferenceGenerator model, double usual) {
+        return withLength(
+                model.generation(),
+                EpisodeRunner.defaultMaxTokens(model.policy().spec()),
+                usual);
+    }
+
+    /** The settings of a diffusion model, whose tokens are denoising steps. */
+    public SamplingSettings ofSteps(int usual) {
+        return withLength(MissingNode.getInstance(), usual, 1);
+    }
+
+    /** Returns whether any sampling option is set. */
+    public boolean areSet() {
+        return Stream.of(temperature, topK, topP, minP, maxTokens).anyMatch(Objects::nonNull) || !stop.isEmpty();
+    }
+
+    private SamplingSettings withLength(JsonNode generation, int length, double usual) {
+        tellWhatIsLeftOut(generation);
+        JsonNode model = generation.path("do_sample").asBoolean() ? generation : generation.path("");
+        return new SamplingSettings(
+                temperature != null ? temperature : model.path("temperature").asDouble(model.isObject() ? 1 : usual),
+                topK != null ? topK : model.path("top_k").asInt(0),
+                topP != null ? topP : model.path("top_p").asDouble(1),
+                minP != null ? minP : model.path("min_p").asDouble(0),
+                0,
+                maxTokens != null ? maxTokens : length,
+                stop);
+    }
+
+    private static void tellWhatIsLeftOut(JsonNode generation) {
+        double penalty = generation.path("repetition_penalty").asDouble(1);
+        if (penalty != 1) {
+            System.err.printf(
+                    Locale.ROOT,
+                    "hint: the model sets repetition_penalty %s in its %s, which Waggle ignores%n",
+                    penalty,
+                    Tokenizer.GENERATION_FILE);
+        }
+    }
+
+    private static int fitting(JsonNode generation, int room) {
+        return Math.max(1, Math.min(room, generation.path("max_new_tokens").asInt(MAX_TOKENS)));
+    }
+}

@@ -1,0 +1,26 @@
+package org.waggle.driver.cli.option;
+
+import java.util.OptionalInt;
+import org.waggle.executor.engine.Libtorch;
+import picocli.CommandLine.Option;
+
+/** The {@code --gpu} option, which selects the compute device. */
+public final class GpuOption {
+    @Option(
+            names = "--gpu",
+            paramLabel = "none|N",
+            defaultValue = "",
+            description = "GPU index, or none for the CPU (default: the first visible GPU). On a cluster Spark"
+                    + " assigns GPUs, so the only valid value is none.")
+    private String asked = "";
+
+    /** Returns the raw option value; empty if unset. */
+    String asked() {
+        return asked;
+    }
+
+    /** Returns this process's GPU index; empty for the CPU. */
+    public OptionalInt ofThisProcess() {
+        return Libtorch.gpu(asked);
+    }
+}

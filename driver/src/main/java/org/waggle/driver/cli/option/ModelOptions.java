@@ -1,0 +1,57 @@
+package org.waggle.driver.cli.option;
+
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.Quantization;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.inference.InferenceModel;
+import org.waggle.executor.inference.ModelLoader;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.ModelChoice;
+import org.waggle.executor.model.QuantizedModels;
+import picocli.CommandLine.Option;
+
+/** Options that select a model's checkpoint, node and quantization. */
+public final class ModelOptions {
+    @Option(
+            names = "--checkpoint",
+            paramLabel = "STEP",
+            description =
+                    "Step of the checkpoint to load (default: the latest, or the best with checkpoints.result: best).")
+    private @Nullable Integer checkpoint;
+
+    @Option(names = "--node", paramLabel = "NAME", description = "Swarm node whose model to load (default: the first).")
+    private @Nullable String node;
+
+    @Option(
+            names = "--quantization",
+            paramLabel = "TYPE",
+            description = "Quantization of the base model: nf4 or none (default: as it is stored, or was in training).")
+    private Quantization quantization = Quantization.AUTO;
+
+    /** Returns the requested checkpoint and node. */
+    public ModelChoice choice() {
+        return new ModelChoice(checkpoint, node);
+    }
+
+    /** Returns the requested checkpoint step; 0 if unset. */
+    public int checkpoint() {
+        return checkpoint == null ? 0 : checkpoint;
+    }
+
+    /** Reads the chosen model of a run, or the model in a folder. */
+    public InferenceModel read(Storage storage, String source) {
+        return new ModelLoader(storage).read(source, choice()).in(quantization);
+    }
+
+    /** As {@link #read}, for a recipe's evaluators, with its prompt settings. */
+    public Model readFor(Recipe recipe, Storage storage, String source) {
+        Model model = new ModelLoader(storage).readFor(recipe, source, choice());
+        return QuantizedModels.forEvaluation(QuantizedModels.of(model, quantization), storage);
+    }
+
+    /** Prints a hint to standard error. */
+    public static void printHint(String hint) {
+        System.err.println("hint: " + hint);
+    }
+}

@@ -1,0 +1,121 @@
+package org.waggle.driver.cli.option;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.RecipeWriter;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.storage.LocalFiles;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.run.TrainingRun;
+import org.waggle.executor.BuiltinPlugin;
+import picocli.CommandLine.Option;
+
+/** Options of every command that reads a recipe. */
+public final class RecipeOptions {
+
+    @Option(
+            names = "--set",
+            paramLabel = "PATH=VALUE",
+            description = {"Overrides a recipe value; may be repeated:", "phases.grpo.steps=10"})
+    private List<String> overrides = new ArrayList<>();
+
+    @Option(names = "--seed", paramLabel = "N", description = "Overrides the recipe's random seed.")
+    private @Nullable Long seed;
+
+    /** Returns {@code --seed}, if it is set. */
+    public OptionalLong seed() {
+        return seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
+    }
+
+    /** Returns {@code --set} and {@code --seed} as {@code PATH=VALUE}. */
+    public List<String> overrides() {
+        List<String> all = new ArrayList<>(overrides);
+        if (seed != null) {
+            all.add("seed=" + seed);
+        }
+        return all;
+    }
+
+    /** Resolves a recipe for training, and validates its models and first problems. */
+    public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
+        ComponentRegistry components = components();
+        components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
+        Recipe tried = new RecipeReader(components, around)
+                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.tried(read, around.storage()));
+        around.requireRecorded(tried);
+        return tried;
+    }
+
+    /** Parses a recipe with its overrides, without inspecting its models or data. */
+    public static RawRecipe given(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
+        return new RecipeReader(components(), around).given(recipe.name(), recipe.text(), overrides);
+    }
+
+    /** Resolves a user's recipe without the checks for training. */
+    public static Recipe read(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
+        return new RecipeReader(components(), around).read(recipe.name(), recipe.text(), overrides);
+    }
+
+    /** The resolved recipe of a run. */
+    public Recipe stored(Storage storage, org.apache.hadoop.fs.Path file) {
+        return stored(storage, file, List.of());
+    }
+
+    /** Reads a run's resolved recipe, with changes as {@code PATH=VALUE}. */
+    public Recipe stored(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
+        return complete(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
+    }
+
+    /** Returns a run's recipe with the changes that {@link RecipeReader#resumed} allows. */
+    public Recipe resumed(Storage storage, org.apache.hadoop.fs.Path file, List<String> changes) {
+        return new RecipeReader(components())
+                .resumed(file.toString(), new String(storage.read(file), StandardCharsets.UTF_8), changes);
+    }
+
+    /** Formats a recipe as it is stored in a run folder. */
+    public String write(Recipe recipe) {
+        return writer().write(recipe);
+    }
+
+    /** Returns a writer that knows all components. */
+    public RecipeWriter writer() {
+        return new RecipeWriter(components());
+    }
+
+    /** Returns a reader of recipe fragments, for commands that run locally. */
+    public static RecipeReader parts() {
+        return new RecipeReader(components(), new SparkOptions().surroundings());
+    }
+
+    /** Returns the built-in components and those of all plugins. */
+    public static ComponentRegistry components() {
+        return ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+    }
+
+    /** Parses a run's stored recipe, which is already resolved. */
+    public static Recipe complete(String source, String text, List<String> overrides) {
+        return new RecipeReader(components()).read(source, text, overrides);
+    }
+
+    /** Reads a local recipe file, or throws a {@link RunException} with the reason. */
+    public static String text(Path file) {
+        try {
+            return RecipeEncoding.decode(Files.readAllBytes(file));
+        } catch (IOException e) {
+            throw RunException.input("Cannot read %s: %s", file, LocalFiles.reason(file, e));
+        }
+    }
+}

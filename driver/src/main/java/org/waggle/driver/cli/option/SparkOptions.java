@@ -1,0 +1,122 @@
+package org.waggle.driver.cli.option;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.Hardware;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.hub.HubEnvironment;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options of every command that starts Spark. */
+public final class SparkOptions {
+    @Option(
+            names = "--master",
+            paramLabel = "URL",
+            defaultValue = "",
+            description = "Spark master, such as local[2] or spark://host:7077 (default: spark-submit's, or local[*]).")
+    private String master = "";
+
+    @Mixin
+    private GpuOption gpu = new GpuOption();
+
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(names = "--conf", paramLabel = "KEY=VALUE", description = "Spark configuration property; may be repeated.")
+    void configure(Map<String, String> given) {
+        settings = given;
+        // Models are downloaded while the recipe is read, before Spark starts.
+        HubEnvironment.useSparkSettings(given);
+    }
+
+    /** Returns the Spark settings from {@code --conf} and {@code --gpu}. */
+    private Map<String, String> settings() {
+        if (gpu.asked().isEmpty()) {
+            return settings;
+        }
+        if (!isLocal() && !gpu.asked().equals(Libtorch.NO_GPU)) {
+            throw RunException.input(
+                    "Invalid --gpu: %s (must be %s on a cluster, where Spark assigns GPUs to executors: %s)",
+                    gpu.asked(), Libtorch.NO_GPU, TaskGpus.AMOUNT);
+        }
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        all.put(TaskGpus.ASKED, gpu.asked());
+        return all;
+    }
+
+    /** The GPU that commands compute on in this process; empty for the CPU. */
+    public OptionalInt gpu() {
+        return gpu.ofThisProcess();
+    }
+
+    /** Returns whether the options set a Spark master. */
+    public boolean isChosen() {
+        return !master.isEmpty() || settings.containsKey("spark.master");
+    }
+
+    /** Returns whether Spark runs in local mode, in a single process. */
+    public boolean isLocal() {
+        String said = master.isEmpty() ? settings.getOrDefault("spark.master", "") : master;
+        String chosen = said.isEmpty() ? System.getProperty("spark.master", "local[*]") : said;
+        return chosen.startsWith("local") && !chosen.startsWith("local-cluster");
+    }
+
+    /** Opens a session on {@code otherMaster}, ignoring {@code --master}. */
+    public JavaSparkContext open(String name, String otherMaster, Map<String, String> defaults) {
+        Map<String, String> all = new LinkedHashMap<>(defaults);
+        all.putAll(settings());
+        return SparkSessions.open(name, otherMaster, all);
+    }
+
+    /** Returns storage with the Hadoop settings that the session will have. */
+    public Storage storage() {
+        return Storages.open(settings);
+    }
+
+    /** Returns the storage and Spark settings against which a recipe is resolved. */
+    public RunResolutionContext surroundings() {
+        return new RunResolutionContext(storage(), conf());
+    }
+
+    /**
+     * As {@link #surroundings()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
+     */
+    public RunResolutionContext surroundings(LazySpark spark) {
+        return new RunResolutionContext(storage(), conf(), () -> {
+            long bytes = Hardware.ofExecutor(spark.context()).gpu();
+            // Otherwise inspecting a table would start its own session, and stop this context with it.
+            SparkSession.builder().getOrCreate();
+            return bytes;
+        });
+    }
+
+    /** Returns the settings that a session will have. */
+    public SparkConf conf() {
+        return SparkSessions.settings(master, settings());
+    }
+
+    /** Starts a Spark application, which the caller closes. */
+    public JavaSparkContext open(String name) {
+        return SparkSessions.open(name, master, settings());
+    }
+
+    /** Returns a Spark application that starts on first use. */
+    public LazySpark lazily(String name) {
+        return new LazySpark(() -> open(name), System.err::println);
+    }
+
+    /** Starts a session for SQL queries. */
+    public SparkSession sql(String name) {
+        return SparkSessions.sql(name, master, settings());
+    }
+}

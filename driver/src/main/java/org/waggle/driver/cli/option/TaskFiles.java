@@ -1,0 +1,47 @@
+package org.waggle.driver.cli.option;
+
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Reads the problems of a task from files or tables.
+ *
+ * @param spark is not started for other tasks; the problems are available until it is closed
+ */
+public record TaskFiles(LazySpark spark) {
+    /**
+     * Returns the recipe with its dataset loaded.
+     *
+     * @param model provides the tokenizer for length limits; null disables them
+     */
+    public TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
+        RequiredColumns needs =
+                RequiredColumns.of(recipe.task(), recipe.rewards()).with(environment);
+        return recipe.with(read(recipe.task(), model, needs, Optional.empty()));
+    }
+
+    /**
+     * As above, for a task alone.
+     *
+     * @param snapshot where a run may have stored the task's rows
+     */
+    public Task read(Task task, @Nullable ModelSpec model, RequiredColumns needs, Optional<Path> snapshot) {
+        if (!(DerivedTask.source(task) instanceof RowTask)) {
+            return task;
+        }
+        Storage storage = new Storage(spark.context().hadoopConfiguration());
+        Path folder = snapshot.filter(stored -> Datasets.areAt(storage, stored)).orElseGet(() -> spark.folder("task"));
+        return Datasets.opened(spark.context(), task, model, needs, folder, System.err::println);
+    }
+}

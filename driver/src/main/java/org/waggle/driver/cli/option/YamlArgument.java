@@ -1,0 +1,47 @@
+package org.waggle.driver.cli.option;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * A recipe fragment passed as an argument: inline YAML or a YAML file. A dataset path counts as inline YAML, as in a
+ * recipe.
+ */
+public record YamlArgument(String argument) {
+    /** Parses YAML into a value. */
+    @FunctionalInterface
+    public interface Reader<T> {
+        /** Parses {@code yaml}, which messages call {@code source}. */
+        T read(String source, String yaml);
+    }
+
+    /**
+     * Parses the argument, or the file that it names.
+     *
+     * @param name the argument's name in messages
+     */
+    public <T> T read(String name, Reader<T> reader) {
+        return isFile() ? reader.read(argument, RecipeOptions.text(Path.of(argument))) : reader.read(name, argument);
+    }
+
+    private boolean isFile() {
+        try {
+            return argument.endsWith(".yaml")
+                    || argument.endsWith(".yml")
+                    || (Files.isRegularFile(Path.of(argument)) && !isData(argument));
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether a file name denotes a dataset. A .json or .txt file is read as a recipe fragment. */
+    private static boolean isData(String name) {
+        return !name.toLowerCase(Locale.ROOT).endsWith(".json")
+                && Stream.of(DataFormat.JSONL, DataFormat.PARQUET, DataFormat.CSV)
+                        .anyMatch(format -> format.fits(name));
+    }
+}

@@ -1,0 +1,94 @@
+package org.waggle.driver.cli.training;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.compare.Arm;
+import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.RunResolutionContext;
+
+/**
+ * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A
+ * resumed comparison reuses the stored recipes, even on another machine.
+ */
+final class ArmRecipes implements ArmRuns.Arms {
+    private final RecipeOptions options;
+    private final RunResolutionContext around;
+    private final Path folder;
+    private final Map<String, Kept> recipes = new TreeMap<>();
+
+    /** Creates the recipes of a comparison, to be stored in {@code folder}. */
+    ArmRecipes(RecipeOptions options, RunResolutionContext around, Path folder) {
+        this.options = options;
+        this.around = around;
+        this.folder = folder;
+    }
+
+    private record Kept(Recipe recipe, String given) {}
+
+    /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
+    Recipe read(String name, RecipeText text, List<String> overrides) {
+        RawRecipe given = RecipeOptions.given(text, overrides, around);
+        Recipe recipe = isKept(name, given.text())
+                ? options.stored(around.storage(), file(name))
+                : RecipeOptions.tried(text, overrides, around);
+        recipes.put(name, new Kept(recipe, given.text()));
+        return recipe;
+    }
+
+    /** Stores the new or changed recipes. */
+    void keep() {
+        Storage storage = around.storage();
+        recipes.forEach((name, kept) -> {
+            if (!isKept(name, kept.given())) {
+                storage.replace(file(name), bytes(options.write(kept.recipe())));
+                storage.replace(given(name), bytes(kept.given()));
+            }
+        });
+    }
+
+    @Override
+    public Recipe recipe(Arm arm, long seed) {
+        String name = ArmRuns.name(arm, seed);
+        return Objects.requireNonNull(recipes.get(name), name).recipe();
+    }
+
+    @Override
+    public Collection<Recipe> recipes() {
+        return recipes.values().stream().map(Kept::recipe).toList();
+    }
+
+    @Override
+    public Recipe stored(RunFolder run) {
+        return options.stored(around.storage(), run.recipe());
+    }
+
+    private boolean isKept(String name, String text) {
+        Storage storage = around.storage();
+        return storage.exists(given(name))
+                && new String(storage.read(given(name)), StandardCharsets.UTF_8).equals(text);
+    }
+
+    private Path file(String name) {
+        return new Path(folder, name + ".yaml");
+    }
+
+    /** Returns the file of the recipe before defaults were applied, which is written last. */
+    private Path given(String name) {
+        return new Path(folder, name + ".given.yaml");
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,101 @@
+package org.waggle.driver.cli.training;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.executor.model.RunFolders;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** Options for a run's model, data, reward and method, which replace a recipe or override its values. */
+final class PartOptions {
+    @Option(
+            names = "--model",
+            paramLabel = "DIR",
+            description = "Model to train: a Hugging Face Hub id, a model folder or a run folder.")
+    private @Nullable String model;
+
+    @Option(
+            names = "--data",
+            paramLabel = "PATH",
+            description = "Training dataset: a file, a folder or a glob pattern.")
+    private @Nullable String data;
+
+    @Option(
+            names = "--reward",
+            paramLabel = "SPEC",
+            description = "Reward function: a built-in name such as math, a Python file, or inline YAML in braces.")
+    private @Nullable String reward;
+
+    @Option(
+            names = "--method",
+            paramLabel = "NAME",
+            description = "Training method (default: grpo); replaces the recipe's phases.")
+    private @Nullable String method;
+
+    private @Nullable SettingOptions settings;
+
+    @CommandLine.Spec
+    void addSettings(CommandSpec mixin) {
+        settings = new SettingOptions(mixin);
+        settings.register();
+    }
+
+    /** Returns the overrides of {@code --method} and of the common settings. */
+    List<String> settings() {
+        List<String> overrides = new ArrayList<>(settings == null ? List.of() : settings.overrides());
+        if (method != null) {
+            overrides.add("--method phases=" + method);
+        }
+        return overrides;
+    }
+
+    boolean areGiven() {
+        return model != null || data != null || reward != null;
+    }
+
+    /** Reads a recipe file. Without one, returns an empty recipe named after the model. */
+    RecipeText recipe(@Nullable String file, Storage storage) {
+        if (file != null) {
+            return RecipeText.of(file, storage);
+        }
+        Path name = Path.of(model == null ? "run" : model).getFileName();
+        return new RecipeText(name == null ? "run" : name.toString(), "{}");
+    }
+
+    /** Returns these options as recipe overrides, followed by {@code others}. */
+    List<String> with(List<String> others, Storage storage) {
+        List<String> overrides = new ArrayList<>();
+        if (model != null) {
+            overrides.add("--model models.policy.path=" + quoted(new RunFolders(storage).forRecipe(model)));
+        }
+        if (data != null) {
+            overrides.add("--data task.path=" + quoted(data));
+        }
+        if (reward != null) {
+            overrides.add("--reward rewards=" + (reward.startsWith("{") ? "{reward: %s}".formatted(reward) : reward));
+        }
+        overrides.addAll(settings());
+        overrides.addAll(others);
+        return overrides;
+    }
+
+    /** Returns the overrides of a job's recipe, to which none of these options applies. */
+    List<String> forJob(List<String> overrides) {
+        if (areGiven() || !settings().isEmpty()) {
+            throw RunException.input(
+                    "Invalid command: a recipe with a job takes no --model, --data, --reward, --method or settings"
+                            + " such as --steps (use --set job.KEY=VALUE)");
+        }
+        return overrides;
+    }
+
+    private static String quoted(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}

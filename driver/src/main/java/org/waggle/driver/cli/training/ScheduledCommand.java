@@ -1,0 +1,115 @@
+package org.waggle.driver.cli.training;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.Lease;
+import org.waggle.common.checkpoint.SeriesFolder;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.run.RunConsole;
+import org.waggle.driver.series.RecipeTexts;
+import org.waggle.driver.series.Series;
+import org.waggle.driver.series.SeriesResult;
+import org.waggle.driver.stage.StopSignal;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code waggle scheduled}: trains the next run of a series. */
+@Command(
+        name = "scheduled",
+        description = {
+            "Trains the next run of a series on the data added since the last run.",
+            "Continues from the series' model, evaluates the result, and promotes it unless",
+            "it has regressed. Run the same command again to resume an interrupted run."
+        },
+        footer = {
+            "",
+            "Exit codes: 0 better, 10 no better, 99 nothing to do; others are failures.",
+            "",
+            "Example, for cron:",
+            "  waggle scheduled recipes/nightly.yaml --series hdfs:///series/nightly"
+        })
+public final class ScheduledCommand implements Callable<Integer> {
+    @Mixin
+    private RecipeOptions recipes = new RecipeOptions();
+
+    @Mixin
+    private SparkOptions spark = new SparkOptions();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "RECIPE",
+            description = "Recipe with scheduled: series; a local file or a Hadoop URI.")
+    private String recipe = "";
+
+    @Option(
+            names = "--series",
+            paramLabel = "DIR",
+            description = "Series folder (default: runs/NAME, with the recipe's name).")
+    private @Nullable String series;
+
+    @Option(
+            names = "--always-zero",
+            description = {
+                "Exits with code 0 for 'no better' and 'nothing to do', for schedulers that treat any"
+                        + " other code as a failure.",
+                "outcome.json records the result."
+            })
+    private boolean alwaysZero;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            defaultValue = "20s",
+            converter = DurationConverter.class,
+            description = "Grace period for saving a checkpoint after SIGTERM (default: ${DEFAULT-VALUE}).")
+    private Duration grace = Duration.ZERO;
+
+    @Override
+    public Integer call() {
+        RecipeText text = RecipeText.of(recipe, spark.storage());
+        String name = RecipeOptions.given(text, recipes.overrides(), spark.surroundings())
+                .name();
+        try (LazySpark cluster = spark.lazily(name)) {
+            return run(cluster, RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster)));
+        }
+    }
+
+    private int run(LazySpark cluster, Recipe read) {
+        Storage storage = spark.storage();
+        // Validate the series settings before anything is created.
+        RecipeTexts.settings(read);
+        SeriesFolder folder = new SeriesFolder(storage.qualified(series == null ? "runs/" + read.name() : series));
+        try (StopNotice notice = new StopNotice("Run the same command again to resume.");
+                JavaSparkContext context = cluster.context()) {
+            Series runs = new Series(
+                    context,
+                    folder,
+                    read,
+                    new RecipeTexts(
+                            file -> recipes.stored(new Storage(context.hadoopConfiguration()), file), recipes::write),
+                    new RunConsole(System.out, Surface.detected()));
+            SeriesResult outcome =
+                    Termination.during(new StopSignal(runs::stop), grace, () -> next(context, runs, folder));
+            notice.finished();
+            System.out.println(outcome.text());
+            return alwaysZero ? 0 : outcome.verdict().exitCode();
+        }
+    }
+
+    private static SeriesResult next(JavaSparkContext context, Series runs, SeriesFolder folder) {
+        try (Lease held = TrainCommand.inherited(new Storage(context.hadoopConfiguration()), folder.lease())) {
+            return runs.next(Instant.now(), held, TrainCommand::inherited);
+        }
+    }
+}

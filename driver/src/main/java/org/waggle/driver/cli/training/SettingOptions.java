@@ -1,0 +1,66 @@
+package org.waggle.driver.cli.training;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.Setting;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** A flag for each {@link Setting}. Values stay text, so that the recipe reader validates them. */
+record SettingOptions(CommandSpec command) {
+    private static Stream<Setting> settings() {
+        return Setting.ALL.stream().filter(setting -> !setting.equals(Setting.SEED));
+    }
+
+    void register() {
+        settings().map(SettingOptions::option).forEach(command::addOption);
+    }
+
+    private static OptionSpec option(Setting setting) {
+        OptionSpec.Builder option = OptionSpec.builder(
+                        setting.names().stream().map(name -> "--" + name).toArray(String[]::new))
+                .type(String.class)
+                .description(setting.doc());
+        if (setting.type() == AdapterRecipe.class) {
+            return optional(option.paramLabel("RANK"), "-?[0-9.]+|true|false|\\{.*");
+        }
+        if (setting.type() == boolean.class) {
+            return optional(option.paramLabel("BOOL"), "(?i)true|false");
+        }
+        return option.paramLabel(setting.type().isPrimitive() || setting.type() == Interval.class ? "N" : "NAME")
+                .build();
+    }
+
+    /** A flag that means true by itself, and doesn't take a following RECIPE for its value. */
+    private static OptionSpec optional(OptionSpec.Builder option, String values) {
+        return option.arity("0..1")
+                .preprocessor((arguments, command, self, info) -> {
+                    if (!"=".equals(info.get("separator"))
+                            && (arguments.isEmpty() || !arguments.peek().matches(values))) {
+                        arguments.push("true");
+                    }
+                    return false;
+                })
+                .build();
+    }
+
+    List<String> overrides() {
+        return settings().flatMap(setting -> override(setting).stream()).toList();
+    }
+
+    /** YAML would read a token such as [EOS] as a list. */
+    private static String asText(String value) {
+        return value.startsWith("[") ? new TextNode(value).toString() : value;
+    }
+
+    private Optional<String> override(Setting setting) {
+        OptionSpec option = command.findOption(setting.names().get(0));
+        return Optional.ofNullable(option.<String>getValue())
+                .map(value -> setting.override(
+                        option.shortestName(), setting.type() == String.class ? asText(value) : value));
+    }
+}

@@ -1,0 +1,38 @@
+package org.waggle.driver.cli.training;
+
+import org.apache.hadoop.util.ShutdownHookManager;
+
+/** Prints how to resume when Ctrl-C or SIGTERM stops the process. */
+public final class StopNotice implements AutoCloseable {
+    /** Shutdown hook priority below Spark's and Hadoop's, so that the notice follows their output. */
+    private static final int LAST = 0;
+
+    private final Runnable hook;
+
+    /**
+     * Registers the shutdown hook.
+     *
+     * @param remedy instructions for resuming
+     */
+    StopNotice(String remedy) {
+        hook = () -> System.err.printf("%nStopped. %s%n", remedy);
+        ShutdownHookManager.get().addShutdownHook(hook, LAST);
+    }
+
+    /** Cancels the notice, except during shutdown, when the work may be incomplete. */
+    void finished() {
+        if (!isStopping()) {
+            ShutdownHookManager.get().removeShutdownHook(hook);
+        }
+    }
+
+    /** Returns whether the JVM is shutting down, in which case failures are side effects of that. */
+    public static boolean isStopping() {
+        return ShutdownHookManager.get().isShutdownInProgress();
+    }
+
+    @Override
+    public void close() {
+        finished();
+    }
+}

@@ -1,0 +1,29 @@
+package org.waggle.driver.cli.training;
+
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.waggle.common.swarm.Identity;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code waggle swarm-key}: the public key that peers list to trust a job. */
+@Command(
+        name = "swarm-key",
+        description = {
+            "Prints the public key that identifies a job in a swarm.",
+            "Peers add the line to their trusted keys; the key's fingerprint follows the #.",
+            "Creates the identity file if it does not exist. That file contains the private",
+            "key: do not share it."
+        },
+        footer = {"", "Example:", "  waggle swarm-key ~/.waggle/identity.pem >> trusted-keys.txt"})
+public final class SwarmKeyCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", description = "Identity file, as set in the recipe's exchange.identity.")
+    private Path file = Path.of("");
+
+    @Override
+    public Integer call() {
+        Identity identity = Identity.in(file);
+        System.out.println(identity.key().hex() + "  # " + identity.key().fingerprint());
+        return 0;
+    }
+}
