@@ -276,7 +276,7 @@ class Model(ml.Model, AssignableParams, JavaMLWritable, MLReadable["Model"]):
             return ""
         waggle = java(spark).org.waggle
         runs = waggle.executor.model.RunFolders(waggle.common.storage.Storage(spark._jsc.hadoopConfiguration()))
-        return self._trained_run if waggle.driver.run.EnvironmentSpec.typeOfRun(runs, self._trained_run).isPresent() else ""
+        return self._trained_run if waggle.driver.resolve.EnvironmentSpec.typeOfRun(runs, self._trained_run).isPresent() else ""
 
     def _keep_environment(self, spark: SparkSession, doomed: str) -> None:
         """Copies the environment of the trained run, if that lies in a folder that is about to be overwritten."""

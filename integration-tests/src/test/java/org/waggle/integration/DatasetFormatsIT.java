@@ -26,7 +26,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.tokenizer.ReservedExtra;

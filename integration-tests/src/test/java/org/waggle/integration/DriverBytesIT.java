@@ -25,7 +25,7 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.run.RunConsole;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.StopSignal;

@@ -28,7 +28,7 @@ import org.waggle.common.recipe.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.tokenizer.Tokenizer;
 import org.waggle.flow.FlowPlugin;

@@ -34,7 +34,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.evaluation.TextScorer;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.testbeds.letter.GoldValues;
 import org.waggle.testbeds.letter.LetterValues;

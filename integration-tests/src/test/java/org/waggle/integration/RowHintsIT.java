@@ -23,7 +23,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.Datasets;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;

@@ -27,6 +27,7 @@ import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.executor.model.RewardModels;
 

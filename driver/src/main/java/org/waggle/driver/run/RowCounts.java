@@ -26,7 +26,7 @@ import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
 
 /** Counts the usable rows of the phases that count their passes, before the first step. */
-final class RowCounts {
+public final class RowCounts {
     /** A generated task can have billions of problems. */
     private static final long MAX_STEPS = 10_000_000;
 
@@ -52,7 +52,7 @@ final class RowCounts {
     }
 
     /** Returns the line that {@code check} prints for a phase, given its first node's task. */
-    static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task) {
+    public static Optional<String> check(Recipe recipe, PhaseRecipe phase, Task task) {
         // The datasets that nodes have of their own are read only by a run.
         boolean isUnread = !phase.hasOwnTask() && DerivedTask.source(task) instanceof RowTask;
         return areNeeded(recipe, phase) && !isUnread

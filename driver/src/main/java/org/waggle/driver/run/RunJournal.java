@@ -33,6 +33,7 @@ import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.progress.ProgressDisplay;
+import org.waggle.driver.recovery.StateProtection;
 import org.waggle.driver.spark.StageClock;
 import org.waggle.driver.stage.GradientStage;
 import org.waggle.driver.stage.StopSignal;

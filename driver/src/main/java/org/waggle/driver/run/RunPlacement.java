@@ -10,6 +10,7 @@ import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.MemoryReport;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.state.StateStorage;
 
 /**

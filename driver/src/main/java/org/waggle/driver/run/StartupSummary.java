@@ -20,6 +20,7 @@ import org.waggle.driver.phase.RewardHacking;
 import org.waggle.driver.phase.ServerLimits;
 import org.waggle.driver.phase.Validation;
 import org.waggle.driver.plan.Schedule;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.spark.OnExecutor;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.stage.BatchInvarianceStage;

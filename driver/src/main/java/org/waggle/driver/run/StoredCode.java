@@ -14,18 +14,18 @@ import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.executor.reward.external.PythonCode;
 
 /** The Python code in a run's folder. Like the data, it is copied once, and the run never reads the original again. */
-record StoredCode(Storage storage, RunFolder folder) {
+public record StoredCode(Storage storage, RunFolder folder) {
     /**
      * Reads a recipe's code from the original files, by their names in the recipe.
      *
      * @throws org.waggle.common.failure.RunException if one cannot be read
      */
-    static Map<String, PythonCode> originals(Record recipe) {
+    public static Map<String, PythonCode> originals(Record recipe) {
         return files(recipe).collect(Collectors.toMap(file -> file, PythonCode::read));
     }
 
     /** Copies the files that the run has not stored yet. */
-    void store(Record recipe) {
+    public void store(Record recipe) {
         files(recipe).filter(file -> !storage.exists(path(file))).forEach(file -> {
             byte[] archive = PythonCode.read(original(file)).archive();
             storage.makeFolder(folder.code());
@@ -34,12 +34,12 @@ record StoredCode(Storage storage, RunFolder folder) {
     }
 
     /** Returns a recipe's code: the stored copy of each file if there is one, else the original. */
-    Map<String, PythonCode> read(Record recipe) {
+    public Map<String, PythonCode> read(Record recipe) {
         return files(recipe).collect(Collectors.toMap(file -> file, this::read));
     }
 
     /** Returns the stored copy of a file if there is one, else the original. */
-    PythonCode read(String file) {
+    public PythonCode read(String file) {
         Path path = path(file);
         return storage.exists(path)
                 ? PythonCode.checked(storage.read(path), Storage.shown(path))
@@ -47,7 +47,7 @@ record StoredCode(Storage storage, RunFolder folder) {
     }
 
     /** Returns a warning for each source file that was edited after it was stored. */
-    List<String> hints(Record recipe) {
+    public List<String> hints(Record recipe) {
         return files(recipe)
                 .filter(file -> file.endsWith(".py") && new File(original(file)).canRead())
                 .filter(file -> !read(file).hasSameCode(PythonCode.read(original(file))))

@@ -52,7 +52,7 @@ public record StoredPaths(Storage storage, RunFolder folder) {
      * Returns the run's recipe, or a part of it, with the original paths where the working folder has changed. Python
      * code and tables keep their names, under which the run has stored them.
      */
-    <T> T resolve(T root) {
+    public <T> T resolve(T root) {
         JsonNode paths = read();
         return Resources.replace(
                 root,

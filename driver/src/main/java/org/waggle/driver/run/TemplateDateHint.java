@@ -18,7 +18,7 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 
 /** Warns that a chat template inserts today's date, which is fixed so that prompts are the same every day. */
-final class TemplateDateHint {
+public final class TemplateDateHint {
     private TemplateDateHint() {}
 
     /**
@@ -27,7 +27,7 @@ final class TemplateDateHint {
      * @param recipe supplies each task's first problem; datasets that are not open yet are skipped
      * @param models the models of its nodes
      */
-    static String told(Recipe recipe, List<Model> models) {
+    public static String told(Recipe recipe, List<Model> models) {
         return models.stream()
                 .filter(model ->
                         !(DerivedTask.source(recipe.node(model.spec().name()).task()) instanceof RowTask))

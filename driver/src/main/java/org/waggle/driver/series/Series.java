@@ -18,8 +18,8 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.plan.Lengths;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.run.Reports;
-import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.driver.stage.StopSignal;
 

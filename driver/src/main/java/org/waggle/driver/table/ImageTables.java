@@ -4,7 +4,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.source.TableSchemaInference;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 
 /** Finds the images of a table whose prompt column the caller names, which turns the recipe's own detection off. */
 public final class ImageTables {

@@ -18,7 +18,7 @@ import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.InferenceRows;
-import org.waggle.driver.dataset.source.RowDecoder;
+import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.source.Source;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.executor.inference.InferenceModel;

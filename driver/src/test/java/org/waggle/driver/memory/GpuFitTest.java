@@ -26,7 +26,7 @@ import org.waggle.common.data.Records;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 
 class GpuFitTest {

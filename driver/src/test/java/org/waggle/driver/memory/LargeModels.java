@@ -15,7 +15,7 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.BuiltinPlugin;

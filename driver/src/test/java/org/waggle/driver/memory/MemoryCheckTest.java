@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.driver.run.RunPlan;
+import org.waggle.driver.check.RunPlan;
 
 class MemoryCheckTest {
     private static final long GIB = 1L << 30;

@@ -21,7 +21,7 @@ import org.waggle.driver.cli.option.YamlArgument;
 import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.evaluation.JsonLine;
 import org.waggle.driver.evaluation.TextScorer;
-import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.resolve.LazySpark;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.tokenizer.Tokenizer;
 import picocli.CommandLine.Command;

@@ -18,7 +18,7 @@ import org.waggle.driver.cli.training.JobLauncher;
 import org.waggle.driver.doctor.Doctor;
 import org.waggle.driver.doctor.Finding;
 import org.waggle.driver.memory.RunMemory;
-import org.waggle.driver.run.LazySpark;
+import org.waggle.driver.resolve.LazySpark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

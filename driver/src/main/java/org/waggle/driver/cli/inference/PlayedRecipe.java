@@ -7,8 +7,8 @@ import org.waggle.common.recipe.RecipeReader;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
-import org.waggle.driver.run.EnvironmentSpec;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.EnvironmentSpec;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.model.RunFolders;
 
 /**

@@ -6,7 +6,7 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.run.EnvironmentSpec;
+import org.waggle.driver.resolve.EnvironmentSpec;
 import org.waggle.executor.model.RunFolders;
 import picocli.CommandLine.Option;
 

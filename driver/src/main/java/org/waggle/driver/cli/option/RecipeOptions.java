@@ -18,7 +18,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.driver.run.RunResolutionContext;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.TrainingRun;
 import org.waggle.executor.BuiltinPlugin;
 import picocli.CommandLine.Option;

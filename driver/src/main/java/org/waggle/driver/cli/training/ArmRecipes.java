@@ -14,8 +14,8 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.compare.Arm;
+import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.RunResolutionContext;
 
 /**
  * The recipe of each arm and seed. Machine-dependent defaults are resolved for all arms when a comparison starts. A

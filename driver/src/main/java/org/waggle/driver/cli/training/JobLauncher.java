@@ -20,12 +20,12 @@ import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmResult;
 import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.job.JobRun;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.JobRun;
-import org.waggle.driver.run.RunConsole;
 import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.stage.StopSignal;
 

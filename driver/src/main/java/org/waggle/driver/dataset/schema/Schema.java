@@ -17,6 +17,12 @@ import org.waggle.executor.task.Labels;
 
 /** The columns of a dataset, merged over its rows. Each keeps one shortened sample of its most general type. */
 public final class Schema {
+    /** Stands for the values of a numeric or boolean column in {@link #addTypes}. */
+    public static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
+
+    /** Stands for the values of a text column. */
+    public static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
+
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]{0,19})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,3})?");
     private static final Pattern INDEX = Pattern.compile("[0-9]{1,2}");

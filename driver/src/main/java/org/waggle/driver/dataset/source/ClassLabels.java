@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.ParquetSchema;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
@@ -49,7 +51,7 @@ public record ClassLabels(Map<String, List<String>> names) {
             }
             return new ClassLabels(names);
         } catch (IOException e) {
-            throw FileSchemaInference.unreadable(file, e);
+            throw ReadFailure.unreadable(file, e);
         }
     }
 

@@ -12,11 +12,16 @@ import java.util.function.BooleanSupplier;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.ParquetRuntimeException;
-import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.reader.DataRecord;
+import org.waggle.driver.dataset.reader.FilePart;
+import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.LineDecoder;
+import org.waggle.driver.dataset.reader.ParquetSchema;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.schema.SizeLimit;
 import org.waggle.executor.task.DataFormat;
@@ -151,20 +156,15 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         try {
             return new ParquetSchema(storage, file).range(column);
         } catch (IOException | ParquetRuntimeException e) {
-            throw unreadable(file, e);
+            throw ReadFailure.unreadable(file, e);
         }
-    }
-
-    static RunException unreadable(Path file, Exception e) {
-        return new RunException(
-                FailureKind.INPUT, "Cannot read data %s: %s".formatted(Storage.shown(file), e.getMessage()), e);
     }
 
     private Schema schemaOf(DataFormat format, FilePart part) {
         try {
             return format == DataFormat.PARQUET ? new ParquetSchema(storage, part.path()).types() : scan(format, part);
         } catch (IOException e) {
-            throw unreadable(part.path(), e);
+            throw ReadFailure.unreadable(part.path(), e);
         }
     }
 

@@ -11,6 +11,11 @@ import org.apache.parquet.ParquetRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.DataRecord;
+import org.waggle.driver.dataset.reader.FilePart;
+import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.ParquetSchema;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 
@@ -27,7 +32,7 @@ record FirstRows(Storage storage, DataFormat format, FileStatus file) {
             read(records(), schema::add);
             return schema;
         } catch (IOException e) {
-            throw FileSchemaInference.unreadable(file.getPath(), e);
+            throw ReadFailure.unreadable(file.getPath(), e);
         }
     }
 
@@ -46,7 +51,7 @@ record FirstRows(Storage storage, DataFormat format, FileStatus file) {
                         }
                     });
         } catch (IOException | ParquetRuntimeException e) {
-            throw FileSchemaInference.unreadable(file.getPath(), e);
+            throw ReadFailure.unreadable(file.getPath(), e);
         }
         return paths;
     }

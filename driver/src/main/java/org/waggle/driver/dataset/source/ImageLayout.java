@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.DataRecord;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.source.DataFile.Use;
 import org.waggle.executor.task.DataFormat;

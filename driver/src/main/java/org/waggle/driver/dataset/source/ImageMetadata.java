@@ -14,6 +14,12 @@ import org.apache.parquet.ParquetRuntimeException;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.DataRecord;
+import org.waggle.driver.dataset.reader.FilePart;
+import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.LineDecoder;
+import org.waggle.driver.dataset.reader.ParquetRecords;
+import org.waggle.driver.dataset.reader.ParquetSchema;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.executor.task.DataFormat;
 

@@ -17,6 +17,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.model.ModelHost;
 import org.waggle.executor.task.Dataset;

@@ -11,6 +11,8 @@ import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.recipe.RecipeEncoding;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.LineDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 
 /**

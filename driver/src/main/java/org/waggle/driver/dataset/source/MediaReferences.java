@@ -19,6 +19,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.RowColumns;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.files.DriverFiles;
 import org.waggle.executor.model.ModelHost;
@@ -96,7 +97,7 @@ public final class MediaReferences implements Serializable {
                         && List.of(image.fieldNames()).containsAll(List.of("origin", "nChannels", "data")))) {
             return rows;
         }
-        Column image = functions.col(Source.quoted(name));
+        Column image = functions.col(RowColumns.quoted(name));
         Column hasNoFile =
                 functions.coalesce(image.getField("origin"), functions.lit("")).equalTo("");
         return rows.withColumn(name, image.withField("data", functions.when(hasNoFile, image.getField("data"))));

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 import org.apache.spark.sql.Row;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
+import org.waggle.driver.dataset.reader.LineDecoder;
+import org.waggle.driver.dataset.reader.RowColumns;
+import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.RowValues;
@@ -32,7 +35,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
         ObjectNode columns = (ObjectNode) decoder.decode(row);
         Optional<String> media = column(columns, RowTask.COMPLETION);
         if (media.isPresent()) {
-            columns.set(media.get(), references.of(columns.get(media.get()), row.getAs(Source.FILE)));
+            columns.set(media.get(), references.of(columns.get(media.get()), row.getAs(RowColumns.FILE)));
         }
         if (ImageColumns.NO_PROMPT.equals(settings.columns().get(RowTask.PROMPT))) {
             columns.put(ImageColumns.NO_PROMPT, "");

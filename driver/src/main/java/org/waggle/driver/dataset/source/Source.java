@@ -25,6 +25,16 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.ColumnDecoder;
+import org.waggle.driver.dataset.reader.ColumnText;
+import org.waggle.driver.dataset.reader.FilePart;
+import org.waggle.driver.dataset.reader.FileRecords;
+import org.waggle.driver.dataset.reader.LineDecoder;
+import org.waggle.driver.dataset.reader.ParquetFiles;
+import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.reader.RowColumns;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.reader.TypedRow;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.files.DriverFiles;
@@ -36,7 +46,8 @@ import org.waggle.executor.task.RowTask;
 /**
  * A dataset's raw rows as Spark reads them, with their decoder.
  *
- * @param rows the rows, with {@link #FILE} and {@link #ROW}; lines of text are in {@link #LINE}
+ * @param rows the rows, with {@link RowColumns#FILE} and {@link RowColumns#ROW}; lines of text are in
+ *     {@link RowColumns#LINE}
  * @param declared all column names of Parquet files or a table, decoded or not; empty for other files
  */
 public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder, List<String> declared) {
@@ -49,18 +60,6 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         /** All of them, also as {@link RowDecoder#typed}. */
         ALL_TYPED
     }
-
-    /** The bytes of a line, or a row as JSON. */
-    static final String LINE = "waggle_line";
-
-    /** The file that a row comes from, as a URI; empty in a table. */
-    static final String FILE = "waggle_file";
-
-    /** The one-based line number, or the zero-based row index in a Parquet file; null if unknown. */
-    static final String ROW = "waggle_row";
-
-    /** Why the line is invalid; empty if it is valid. */
-    static final String WRONG = "waggle_wrong";
 
     private static final Column PATH = col("_metadata.file_path");
 
@@ -103,7 +102,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         List<StructField> fields = List.of(footers.withJsonMarked(rows.schema()).fields());
         footers.requireRoom(fields);
         return rows.select(fields.stream()
-                .map(field -> col(quoted(field.name())).as(field.name(), field.metadata()))
+                .map(field -> col(RowColumns.quoted(field.name())).as(field.name(), field.metadata()))
                 .toArray(Column[]::new));
     }
 
@@ -173,7 +172,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
             Column number) {
         Encoded encoded = encoded(wanted(settings, schema), schema, selection);
         List<Column> columns = new ArrayList<>(encoded.columns());
-        columns.addAll(List.of(file.as(FILE), number.as(ROW)));
+        columns.addAll(List.of(file.as(RowColumns.FILE), number.as(RowColumns.ROW)));
         return new Source(
                 MediaReferences.withoutPixels(rows, settings).select(columns.toArray(Column[]::new)),
                 encoded.decoder(),
@@ -239,9 +238,5 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
             column(parts, step.rest());
         }
         return column;
-    }
-
-    static String quoted(String name) {
-        return "`" + name.replace("`", "``") + "`";
     }
 }

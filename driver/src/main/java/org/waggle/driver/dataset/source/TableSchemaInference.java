@@ -24,16 +24,14 @@ import org.apache.spark.sql.types.StructType;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.reader.ColumnText;
+import org.waggle.driver.dataset.reader.JsonColumns;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.Schema;
 
 /** Infers column roles from a table's schema, for recipes that name only the table. */
 public final class TableSchemaInference {
-    /** Stands for the values of a numeric or boolean column in a {@link Schema}. */
-    static final JsonNode ANY_SCALAR = JsonNodeFactory.instance.numberNode(0);
-
-    /** Stands for the values of a text column. */
-    static final JsonNode ANY_TEXT = JsonNodeFactory.instance.textNode("text");
 
     /** Exceeds the number of two-digit indices, so this many values reveal whether a column holds only such indices. */
     private static final int MAX_DISTINCT_VALUES = 128;
@@ -70,7 +68,7 @@ public final class TableSchemaInference {
         ObjectNode samples = (ObjectNode) sample(types);
         Stream.of(types.fields())
                 .filter(TableSchemaInference::isJson)
-                .forEach(field -> samples.putArray(field.name()).add(ANY_TEXT));
+                .forEach(field -> samples.putArray(field.name()).add(Schema.ANY_TEXT));
         return DatasetFormats.roles(new Schema().addTypes(samples), path);
     }
 
@@ -146,6 +144,6 @@ public final class TableSchemaInference {
             }
             return object;
         }
-        return type instanceof NumericType || type instanceof BooleanType ? ANY_SCALAR : ANY_TEXT;
+        return type instanceof NumericType || type instanceof BooleanType ? Schema.ANY_SCALAR : Schema.ANY_TEXT;
     }
 }

@@ -1,4 +1,4 @@
-/** Finds data files and tables, and reads their rows. */
+/** Finds a dataset's files, splits and columns, and opens its rows in Spark. */
 @NullMarked
 package org.waggle.driver.dataset.source;
 

@@ -40,7 +40,7 @@ import org.waggle.common.spi.TableReader.ReferenceQueries;
 import org.waggle.common.spi.TableReader.Snapshot;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
-import org.waggle.driver.dataset.source.ReadFailure;
+import org.waggle.driver.dataset.reader.ReadFailure;
 
 /** Lets a recipe's rewards try their reference queries, and compare them with Spark. */
 public final class ReferenceCheck {

@@ -18,8 +18,8 @@ import org.apache.spark.sql.types.StructField;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.ReadFailure;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.dataset.source.ReadFailure;
 import org.waggle.driver.files.ClusterFailures;
 import org.waggle.driver.files.CountedParquet;
 

@@ -14,9 +14,9 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.CsvOptions;
+import org.waggle.driver.dataset.reader.LongLines;
 import org.waggle.driver.dataset.schema.SizeLimit;
-import org.waggle.driver.dataset.source.CsvOptions;
-import org.waggle.driver.dataset.source.LongLines;
 import org.waggle.driver.files.DriverFiles;
 
 /** A table as a recipe names it: a path if it has a slash or a data file's extension, and otherwise a catalog name. */

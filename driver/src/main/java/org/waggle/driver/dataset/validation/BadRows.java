@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
-import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.driver.dataset.reader.RowLocation;
 
 /** Tracks a partition's invalid rows, keeping the location of the first one for each reason. */
 final class BadRows {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
-import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.driver.dataset.reader.RowLocation;
 
 /** Counts the rows of one partition that have each {@link RowHint}, and keeps the first of them. */
 public final class HintCounts {

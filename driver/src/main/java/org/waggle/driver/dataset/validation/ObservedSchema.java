@@ -10,9 +10,9 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.CollectionAccumulator;
 import org.apache.spark.util.TaskCompletionListener;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.source.RowLocation;
 import org.waggle.executor.task.RowTask;
 
 /**

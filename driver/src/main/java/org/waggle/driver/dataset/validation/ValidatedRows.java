@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Chat;
 import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.format.Fingerprint;
-import org.waggle.driver.dataset.source.RowLocation;
+import org.waggle.driver.dataset.reader.RowLocation;
 
 /** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
 public final class ValidatedRows {

@@ -1,0 +1,130 @@
+package org.waggle.driver.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.recipe.EnvironmentRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.Datasets;
+import org.waggle.driver.dataset.tables.ReferenceCheck;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.GuidedTraining;
+import org.waggle.driver.phase.MediaCheck;
+import org.waggle.driver.phase.PhaseExamples;
+import org.waggle.driver.phase.PhaseTasks;
+import org.waggle.driver.phase.RewardHacking;
+import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.RowCounts;
+import org.waggle.driver.run.TemplateDateHint;
+import org.waggle.driver.stage.EvaluationStage;
+import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.inference.EpisodeRunner;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.DerivedTask;
+import org.waggle.executor.task.Query;
+import org.waggle.executor.task.RowTask;
+
+/** Reads a recipe's data as a run would, without keeping it. Spark starts only if there is a dataset to read. */
+public final class DataCheck implements AutoCloseable {
+    private final LazySpark spark;
+    private final Storage storage;
+    private final Consumer<String> log;
+
+    /**
+     * Creates a check.
+     *
+     * @param starter starts Spark; called at most once
+     * @param log receives the summary of each dataset, an example of each phase, and hints
+     */
+    public DataCheck(Supplier<JavaSparkContext> starter, Storage storage, Consumer<String> log) {
+        this.spark = new LazySpark(starter, log);
+        this.storage = storage;
+        this.log = log;
+    }
+
+    /**
+     * Validates the data of a recipe and its phases, except for queries over samples that do not exist yet.
+     *
+     * @return the examples of the phases, usable until this is closed
+     * @throws org.waggle.common.failure.RunException if the data cannot be used
+     */
+    public List<PhaseExamples> read(Recipe recipe) {
+        List<Model> models = Models.ofNodes(recipe, storage);
+        Recipe bound = TableSnapshots.areNeeded(recipe) ? withCheckedTables(recipe) : recipe;
+        Recipe opened = DerivedTask.source(recipe.task()) instanceof RowTask
+                ? Datasets.opened(spark.context(), bound, models.get(0).spec(), spark.folder("task"), log)
+                : bound;
+        List<PhaseExamples> all = new ArrayList<>();
+        Optional<Guarded<Environment>> environment = Optional.of(opened)
+                .filter(Recipe::hasEnvironment)
+                .map(any -> EpisodeRunner.of(EnvironmentRecipe.of(recipe), opened.environment())
+                        .environment());
+        for (Recipe part : opened.parts()) {
+            ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
+            new MediaCheck(part, model.mediaType()).validatePythonRewards();
+            if (EnvironmentCheck.appliesTo(part)) {
+                new EnvironmentCheck(part, environment.orElseThrow(), model)
+                        .hints()
+                        .forEach(hint -> log.accept("hint: " + hint));
+            }
+            for (PhaseRecipe phase : part.phases()) {
+                Task task = phase.hasOwnTask()
+                        ? ownTask(part, phase, model)
+                        : part.node(model.name()).task();
+                RowCounts.check(part, phase, task).ifPresent(log);
+                PhaseExamples.of(part, phase, model, task, environment).ifPresent(examples -> {
+                    examples.lines().forEach(log);
+                    all.add(examples);
+                });
+            }
+        }
+        Stream.of(
+                        TemplateDateHint.told(opened, models),
+                        EvaluationStage.fewer(opened),
+                        RewardHacking.hint(opened),
+                        GuidedTraining.hint(opened))
+                .filter(hint -> !hint.isEmpty())
+                .forEach(hint -> log.accept("hint: " + hint));
+        return all;
+    }
+
+    /** Reports on all reference queries, before the validation of the rows stops at the first bad one. */
+    private Recipe withCheckedTables(Recipe recipe) {
+        TableSnapshots tables = spark.tables(Optional.empty());
+        Recipe bound = tables.bind(recipe);
+        Task unvalidated = Datasets.opened(
+                spark.context(), recipe.task(), null, RequiredColumns.NONE, spark.folder("references"), line -> {});
+        new ReferenceCheck(tables).lines(bound.with(unvalidated)).forEach(log);
+        return bound;
+    }
+
+    private Task ownTask(Recipe recipe, PhaseRecipe phase, ModelSpec model) {
+        Task source = DerivedTask.source(phase.task());
+        if (!(source instanceof RowTask) || source instanceof Query) {
+            return phase.task();
+        }
+        Path folder = spark.folder("phase-" + phase.name());
+        return PhaseTasks.validated(
+                recipe,
+                phase,
+                Datasets.opened(spark.context(), phase.task(), model, RequiredColumns.of(recipe, phase), folder, log));
+    }
+
+    @Override
+    public void close() {
+        spark.close();
+    }
+}

@@ -1,0 +1,149 @@
+package org.waggle.driver.check;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.memory.JudgePlan;
+import org.waggle.driver.memory.MemoryReport;
+import org.waggle.driver.memory.PlacedRun;
+import org.waggle.driver.stage.BatchInvarianceStage;
+import org.waggle.driver.stage.PrecisionStage;
+import org.waggle.executor.model.Model;
+import org.waggle.executor.model.Models;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.vllm.Fleet;
+
+/** A readable summary of a recipe's models, memory use and phases, shown before it runs. */
+public final class RunPlan {
+    private RunPlan() {}
+
+    /** Returns the plan as YAML comment lines. */
+    public static String of(PlacedRun run, Storage storage) {
+        Recipe recipe = run.recipe();
+        MemoryReport memory = new MemoryReport(run);
+        List<String> lines = new ArrayList<>(List.of("Plan"));
+        Set<String> listed = new HashSet<>();
+        List<Recipe> parts = recipe.parts();
+        // List the last part's model first, since it is the run's result.
+        for (int part = parts.size() - 1; part >= 0; part--) {
+            List<Model> models = Models.ofNodes(parts.get(part), storage);
+            for (int node = 0; node < models.size(); node++) {
+                Model model = models.get(node);
+                if (listed.add(model.spec().name())) {
+                    lines.addAll(model(recipe, model.spec()));
+                    lines.addAll(memory.model(part, node));
+                    model.hints().forEach(hint -> lines.add("hint          " + hint));
+                }
+            }
+        }
+        JudgePlan judges = new JudgePlan(recipe, storage);
+        List<String> scoring = memory.judges(judges);
+        lines.addAll(scoring);
+        judges.hints().forEach(hint -> lines.add("hint          " + hint));
+        if (listed.size() > 1 || !scoring.isEmpty()) {
+            lines.add((recipe.nodes().size() > 1 ? "all nodes     " : "all models    ") + memory.total());
+        }
+        lines.addAll(memory.placement());
+        recipe.phases().forEach(phase -> lines.add(phase(phase)));
+        if (recipe.hasAllSteps()) {
+            lines.add("total         %,d steps%s".formatted(recipe.totalSteps(), completions(recipe)));
+        }
+        return "# " + String.join("\n# ", lines) + "\n";
+    }
+
+    /** Tests the compute precision and batch invariance on this machine, and returns a line for each. */
+    public static String processor(Recipe recipe, Storage storage) {
+        ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
+        EngineRecipe engine = recipe.engine();
+        String type = engine.precision().name().toLowerCase(Locale.ROOT);
+        String text = model.shape().isEncoder() ? "does not apply to an encoder" : "batch-invariant on this hardware";
+        String alone =
+                model.media().isPresent() ? "reproducible on CPUs; other lanes or slots change the rounding" : text;
+        return "# precision     %s\n# sampling      %s\n"
+                .formatted(
+                        tried(() -> PrecisionStage.here(engine), type),
+                        tried(() -> BatchInvarianceStage.here(model.shape(), model.adapter(), engine), alone));
+    }
+
+    /** Returns a line for each inference server. One that is down is no error, since it may be started later. */
+    public static String servers(Recipe recipe) {
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm vllm
+                ? Fleet.describe(vllm).stream()
+                        .map(line -> "# vLLM server   " + line + "\n")
+                        .collect(Collectors.joining())
+                : "";
+    }
+
+    /**
+     * Runs a hardware test. Missing resources are no error: a recipe may be checked on a machine that cannot run it.
+     */
+    private static String tried(Supplier<String> test, String good) {
+        try {
+            String warning = test.get();
+            return warning.isEmpty() ? good : warning;
+        } catch (RunException e) {
+            if (e.kind() != FailureKind.RESOURCE) {
+                throw e;
+            }
+            return "not tested here: " + e.getMessage();
+        }
+    }
+
+    private static List<String> model(Recipe recipe, ModelSpec spec) {
+        List<String> lines = new ArrayList<>();
+        lines.add("model         %s: %s".formatted(spec.name(), ModelSpec.size(List.of(spec))));
+        lines.add("lanes         %d of %d threads for gradients, %d of %d for rollouts"
+                .formatted(
+                        recipe.engine().lanes(),
+                        recipe.engine().threadsPerLane(),
+                        recipe.engine().rolloutLanes(),
+                        recipe.engine().threadsPerRolloutLane()));
+        return lines;
+    }
+
+    /** Formats the run's total number of completions; empty if an allocator decides it during training. */
+    private static String completions(Recipe recipe) {
+        return recipe.phases().stream().anyMatch(RunPlan::isOpen)
+                ? ""
+                : ", %,d completions"
+                        .formatted(recipe.phases().stream()
+                                .mapToLong(phase -> (long) phase.steps() * phase.completionsPerStep())
+                                .sum());
+    }
+
+    private static boolean isOpen(PhaseRecipe phase) {
+        return phase.sampling().isPresent() && phase.completionsPerStep() == 0;
+    }
+
+    private static String phase(PhaseRecipe phase) {
+        return "phase         %s: %s of %,d problems%s and %d updates"
+                .formatted(
+                        phase.name(),
+                        phase.steps() == PhaseRecipe.BY_PASSES
+                                ? phase.passes() + " passes in steps"
+                                : "%,d steps".formatted(phase.steps()),
+                        phase.problemsPerStep(),
+                        completions(phase),
+                        phase.updatesPerStep());
+    }
+
+    private static String completions(PhaseRecipe phase) {
+        if (phase.sampling().isEmpty()) {
+            return "";
+        }
+        return isOpen(phase)
+                ? ", a variable number of completions"
+                : ", %,d completions".formatted(phase.completionsPerStep());
+    }
+}

@@ -1,0 +1,162 @@
+package org.waggle.driver.dataset.reader;
+
+import com.univocity.parsers.csv.CsvParser;
+import com.univocity.parsers.csv.CsvParserSettings;
+import com.univocity.parsers.csv.UnescapedQuoteHandling;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The delimiter, quoting and line endings of a CSV file.
+ *
+ * @param escape the character that escapes a quote within a quoted value
+ * @param above the number of characters before the header, taken up by a spreadsheet's {@code sep=} line
+ * @param isPadded whether each separator is followed by a space that is not part of the value
+ * @param hasMixedLines whether the file starts with CRLF line endings and later uses LF
+ */
+record CsvDialect(String separator, char escape, int above, boolean isPadded, boolean hasMixedLines) {
+    /** Matches a backslash-escaped quote, as Spark and Hive write it, in a position where RFC 4180 allows no quote. */
+    private static final Pattern BACKSLASHED = Pattern.compile("\\\\\"[^,;|\"\\s]");
+
+    private static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
+    private static final String NONE = "\0";
+    private static final int LINES_ABOVE = 20;
+    private static final Pattern DECLARED = Pattern.compile("\\A\"?(?i:sep)=([^\"\\r\\n])\"?\\1*+(?:\\r\\n|\\r|\\n)");
+    private static final Pattern WINDOWS = Pattern.compile("[^\\r\\n]*+\\r\\n");
+    private static final int BUFFER = 1 << 20;
+    private static final int MOST_COLUMNS = 20_480;
+
+    /**
+     * Detects a file's dialect.
+     *
+     * @param head the start of the file
+     * @param wanted the required columns, or empty if not yet known; the comma is preferred if it yields them all
+     */
+    static CsvDialect of(String head, Set<String> wanted) {
+        Matcher declared = DECLARED.matcher(head);
+        if (declared.lookingAt()) {
+            return fitted(declared.group(1), declared.end(), head.substring(declared.end()), wanted);
+        }
+        String separator = SEPARATORS.stream()
+                .filter(each -> !wanted.isEmpty()
+                        && CsvHeader.of(header(head, each), wanted)
+                                .missing(wanted)
+                                .isEmpty())
+                .findFirst()
+                .orElseGet(() -> SEPARATORS.stream()
+                        .max(Comparator.comparingInt(each -> header(head, each).length))
+                        .orElseThrow());
+        return fitted(separator, 0, head, wanted);
+    }
+
+    /** Searches the first lines for a header with all required columns, and returns its line number. */
+    static OptionalLong lineOfNames(String head, Set<String> wanted) {
+        for (String separator : SEPARATORS) {
+            CsvParser parser = new CsvDialect(separator, escape(head), 0, false, false).parser(head);
+            for (int i = 0; i < LINES_ABOVE; i++) {
+                long line = parser.getContext().currentLine() + 1;
+                @Nullable String[] names = parser.parseNext();
+                if (names != null && CsvHeader.of(names, wanted).missing(wanted).isEmpty()) {
+                    parser.stopParsing();
+                    return OptionalLong.of(line);
+                }
+            }
+            parser.stopParsing();
+        }
+        return OptionalLong.empty();
+    }
+
+    private static char escape(String head) {
+        return BACKSLASHED.matcher(head).find() ? '\\' : '"';
+    }
+
+    private static CsvDialect fitted(String found, int above, String head, Set<String> wanted) {
+        @Nullable String[] names = header(head, found);
+        // In a single-column file, separator characters are part of the value.
+        String separator = names.length == 1 ? NONE : found;
+        // A recipe that names a column with its leading space, as stored ones may, keeps the spaces.
+        boolean isPadded = names.length > 1
+                && Arrays.stream(names).skip(1).allMatch(name -> name != null && name.startsWith(" "))
+                && Arrays.stream(names).skip(1).noneMatch(wanted::contains);
+        CsvDialect dialect = new CsvDialect(separator, escape(head), above, isPadded, false);
+        return new CsvDialect(separator, dialect.escape(), above, isPadded, dialect.joinsLines(head, names.length));
+    }
+
+    private static @Nullable String[] header(String head, String separator) {
+        CsvParser parser = new CsvDialect(separator, escape(head), 0, false, false).parser(head);
+        @Nullable String[] first = parser.parseNext();
+        while (first != null && isBlank(first)) {
+            first = parser.parseNext();
+        }
+        parser.stopParsing();
+        return first == null ? new String[0] : first;
+    }
+
+    /** Returns whether splitting only at CRLF merges LF-terminated lines into records with too many values. */
+    private boolean joinsLines(String head, int columns) {
+        if (!WINDOWS.matcher(head).lookingAt()) {
+            return false;
+        }
+        CsvParser parser = parser(head);
+        for (@Nullable String[] line = parser.parseNext(); line != null; line = parser.parseNext()) {
+            if (line.length > columns && areLines(parser.getContext().currentParsedContent(), columns)) {
+                parser.stopParsing();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether splitting the text at LF yields several lines with the right number of values. */
+    private boolean areLines(String text, int columns) {
+        CsvParser parser = new CsvDialect(separator, escape, 0, isPadded, true).parser(text);
+        List<@Nullable String[]> lines = parser.parseAll();
+        // The last line may be truncated.
+        return lines.size() > 1
+                && lines.stream().limit(lines.size() - 1).allMatch(line -> line.length == columns || isBlank(line));
+    }
+
+    static boolean isBlank(@Nullable String[] line) {
+        return Arrays.stream(line).allMatch(value -> value == null || value.isBlank());
+    }
+
+    /** Starts parsing a whole file. */
+    CsvParser parser(Reader file) {
+        return parser(file, BUFFER, MOST_COLUMNS);
+    }
+
+    /** Starts parsing a short string. */
+    CsvParser parser(String text) {
+        return parser(new StringReader(text), text.length() + 2, text.length() + 2);
+    }
+
+    /** Starts a parser with Spark's settings, except that quoting follows this dialect (RFC 4180 by default). */
+    private CsvParser parser(Reader text, int buffer, int mostColumns) {
+        CsvParserSettings settings = new CsvParserSettings();
+        settings.getFormat().setDelimiter(separator);
+        settings.getFormat().setQuoteEscape(escape);
+        settings.getFormat().setLineSeparator("\n");
+        settings.setLineSeparatorDetectionEnabled(!hasMixedLines);
+        settings.setInputBufferSize(buffer);
+        settings.setCommentProcessingEnabled(false);
+        settings.setIgnoreLeadingWhitespaces(isPadded);
+        settings.setIgnoreTrailingWhitespaces(false);
+        settings.setReadInputOnSeparateThread(false);
+        settings.setSkipEmptyLines(false);
+        settings.setMaxColumns(mostColumns);
+        settings.setMaxCharsPerColumn(-1);
+        settings.setUnescapedQuoteHandling(UnescapedQuoteHandling.STOP_AT_DELIMITER);
+        settings.setErrorContentLength(0);
+        CsvParser parser = new CsvParser(settings);
+        parser.beginParsing(text);
+        return parser;
+    }
+}

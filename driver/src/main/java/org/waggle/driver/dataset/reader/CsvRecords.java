@@ -1,0 +1,228 @@
+package org.waggle.driver.dataset.reader;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.univocity.parsers.common.TextParsingException;
+import com.univocity.parsers.csv.CsvParser;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.RunException;
+
+/** Reads the rows of a CSV file, skipping blank ones. */
+final class CsvRecords implements DataRecord.Reader {
+    private final DataText text;
+    private final Set<String> wanted;
+    private final CsvDialect dialect;
+    private final CsvParser parser;
+    private final Deque<Line> waiting = new ArrayDeque<>();
+    private final @Nullable String[] names;
+    private final CsvHeader header;
+    private long lines;
+
+    /**
+     * A parsed CSV record.
+     *
+     * @param values the fields, with null for empty ones
+     * @param number the one-based line number where the record starts
+     * @param raw the unparsed text
+     */
+    private record Line(@Nullable String[] values, long number, String raw) {}
+
+    /**
+     * Detects the dialect and reads the header.
+     *
+     * @param file the file name, for error messages
+     * @param wanted the column names in the recipe
+     * @throws RunException if one of those columns is missing
+     */
+    CsvRecords(String file, DataText text, Set<String> wanted) throws IOException {
+        this.text = text;
+        this.wanted = wanted;
+        this.dialect = CsvDialect.of(text.head(), wanted);
+        text.skip(dialect.above());
+        this.lines = dialect.above() > 0 ? 1 : 0;
+        this.parser = dialect.parser(text);
+        Line first = line();
+        names = first == null ? new String[0] : first.values();
+        header = CsvHeader.of(names, wanted);
+        if (first != null) {
+            requireWanted(file, first);
+        }
+    }
+
+    private void requireWanted(String file, Line names) {
+        String missing = header.missing(wanted).orElse("");
+        if (missing.isEmpty()) {
+            return;
+        }
+        CsvDialect.lineOfNames(text.head(), wanted).ifPresent(line -> {
+            throw RunException.input(
+                    "Cannot read data %s: its header is in line %d (must be the first line: delete the lines above it)",
+                    file, line);
+        });
+        throw RunException.input(
+                Collections.frequency(Arrays.asList(names.values()), missing) > 1
+                        ? "Cannot read data %s: it has several columns '%s' (rename all but one; it has: %s)"
+                        : "Cannot read data %s: it has no column '%s' (it has: %s)",
+                file,
+                missing,
+                String.join(", ", header.names()));
+    }
+
+    @Override
+    public @Nullable DataRecord next() throws IOException {
+        Line line = line();
+        while (line != null && Arrays.equals(line.values(), names)) {
+            // Skip the repeated headers of concatenated files.
+            line = line();
+        }
+        if (line == null) {
+            return null;
+        }
+        if (isOpen(line)) {
+            return DataRecord.wrong(line.number(), "it has a quote that is never closed");
+        }
+        if (fits(line)) {
+            return record(line);
+        }
+        List<Line> apart = apart(line);
+        if (apart.size() > 1 && apart.stream().allMatch(this::fits)) {
+            waiting.addAll(apart);
+            return record(waiting.remove());
+        }
+        return DataRecord.wrong(line.number(), misfit(line));
+    }
+
+    /** Returns the next non-blank record, or null at the end of the file. */
+    private @Nullable Line line() throws IOException {
+        while (waiting.isEmpty()) {
+            @Nullable String[] values = parsed();
+            if (values == null) {
+                return null;
+            }
+            String raw = parser.getContext().currentParsedContent();
+            Line line = new Line(values, lines + 1, raw);
+            lines += ends(raw);
+            text.recordEnds();
+            if (!CsvDialect.isBlank(values)) {
+                return cleaned(line);
+            }
+        }
+        return waiting.remove();
+    }
+
+    private @Nullable String @Nullable [] parsed() throws IOException {
+        try {
+            return parser.parseNext();
+        } catch (TextParsingException | IllegalStateException e) {
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof IOException read) {
+                    throw read instanceof DataText.OversizedException oversized ? oversized.at(lines + 1) : read;
+                }
+            }
+            throw new IOException("the record starting at line %d has too many values".formatted(lines + 1), e);
+        }
+    }
+
+    /** Removes the carriage returns left over from mixed line endings. */
+    private Line cleaned(Line line) {
+        @Nullable String[] values = line.values();
+        int last = values.length - 1;
+        String value = values[last];
+        if (value != null
+                && value.endsWith("\r")
+                && line.raw().endsWith("\r\n")
+                && !line.raw().endsWith("\"\r\n")) {
+            values[last] = value.substring(0, value.length() - 1);
+        }
+        if (dialect.hasMixedLines()) {
+            Arrays.setAll(values, i -> values[i] == null ? null : values[i].replace("\r\n", "\n"));
+        }
+        return line;
+    }
+
+    /** Reparses a record by splitting at LF, for CRLF files in which some lines lack the CR. */
+    private List<Line> apart(Line line) {
+        CsvDialect byLineFeeds = new CsvDialect(dialect.separator(), dialect.escape(), 0, dialect.isPadded(), true);
+        CsvParser parts = byLineFeeds.parser(line.raw());
+        List<Line> apart = new ArrayList<>();
+        long number = line.number();
+        for (@Nullable String[] values = parts.parseNext(); values != null; values = parts.parseNext()) {
+            String raw = parts.getContext().currentParsedContent();
+            if (!CsvDialect.isBlank(values)) {
+                apart.add(cleaned(new Line(values, number, raw)));
+            }
+            number += ends(raw);
+        }
+        return apart;
+    }
+
+    private static long ends(String raw) {
+        long ends = 0;
+        for (int i = 0; i < raw.length(); i++) {
+            char letter = raw.charAt(i);
+            if (letter == '\n' || (letter == '\r' && (i + 1 == raw.length() || raw.charAt(i + 1) != '\n'))) {
+                ends++;
+            }
+        }
+        return ends;
+    }
+
+    /**
+     * Returns whether the record has a field for every required column and no value past the named ones. An unquoted
+     * separator in a text would shift values there.
+     */
+    private boolean fits(Line line) {
+        int last = wanted.stream().mapToInt(header::column).max().orElse(0);
+        int length = line.values().length;
+        int end = Math.max(header.named(), last + 1);
+        return length > last && (length <= end || CsvDialect.isBlank(Arrays.copyOfRange(line.values(), end, length)));
+    }
+
+    /** Returns whether an unclosed quote has consumed the rest of the file. */
+    private boolean isOpen(Line line) {
+        String last = line.values()[line.values().length - 1];
+        return parser.getContext().isStopped()
+                && last != null
+                && last.indexOf('\n') >= 0
+                && line.raw().chars().filter(letter -> letter == '"').count() % 2 == 1;
+    }
+
+    private String misfit(Line line) {
+        return "it has %d values for %d columns (separated by '%s')"
+                .formatted(line.values().length, header.names().size(), dialect.separator());
+    }
+
+    private DataRecord record(Line line) throws IOException {
+        ObjectNode row = LineDecoder.JSON.createObjectNode();
+        List<String> names = header.names();
+        for (int i = 0; i < names.size(); i++) {
+            String value = i < line.values().length ? line.values()[i] : null;
+            if (value == null || value.isEmpty()) {
+                row.putNull(names.get(i));
+            } else {
+                row.put(names.get(i), value.replace(DataText.UNDECODABLE, '\uFFFD'));
+            }
+        }
+        for (String name : wanted) {
+            int column = header.column(name);
+            String value = column < line.values().length ? line.values()[column] : null;
+            if (value != null && value.indexOf(DataText.UNDECODABLE) >= 0) {
+                return DataRecord.wrong(
+                        line.number(), "column '%s' is not UTF-8 (save the file as UTF-8)".formatted(name));
+            }
+        }
+        return DataRecord.of(LineDecoder.JSON.writeValueAsBytes(row), line.number());
+    }
+
+    @Override
+    public void close() {
+        parser.stopParsing();
+    }
+}

@@ -1,0 +1,155 @@
+package org.waggle.driver.dataset.reader;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.util.TaskCompletionListener;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * Reads records from data files, handling compression, UTF-16, other CSV separators and top-level JSON arrays.
+ *
+ * @param format any but PARQUET
+ * @param wanted the required column names
+ * @param tasks the file parts that each Spark task reads
+ */
+public record FileRecords(DataFormat format, Set<String> wanted, SerializableStorage hadoop, List<List<FilePart>> tasks)
+        implements MapPartitionsFunction<Long, Row> {
+    public static final StructType SCHEMA = new StructType()
+            .add(RowColumns.LINE, DataTypes.BinaryType)
+            .add(RowColumns.WRONG, DataTypes.StringType)
+            .add(RowColumns.FILE, DataTypes.StringType)
+            .add(RowColumns.ROW, DataTypes.LongType);
+
+    @Override
+    public Iterator<Row> call(Iterator<Long> numbers) {
+        Deque<FilePart> parts = new ArrayDeque<>();
+        numbers.forEachRemaining(number -> parts.addAll(tasks.get(number.intValue())));
+        Rows rows = new Rows(parts, hadoop.open());
+        TaskContext.get().addTaskCompletionListener((TaskCompletionListener) context -> rows.close());
+        return rows;
+    }
+
+    /** Opens the records that start in a part. Returns null for all but the first part of an unsplittable file. */
+    public DataRecord.@Nullable Reader open(Storage storage, FilePart part) throws IOException {
+        PackedFile file = new PackedFile(storage, part.path());
+        if (format == DataFormat.ARROW) {
+            return part.isFirst() ? ArrowRecords.open(file) : null;
+        }
+        DataText text = DataText.open(file);
+        boolean isRead = false;
+        try {
+            FileFormatCheck.refuse(part.path(), text.head());
+            boolean isLines = format == DataFormat.TEXT
+                    || (format == DataFormat.JSONL && JsonLayout.isLines(text.head(), text.isShort()));
+            if (isLines && !part.isWhole() && text.isUtf8() && file.isCuttable()) {
+                return new SplitLines(storage, part);
+            }
+            if (!part.isFirst()) {
+                return null;
+            }
+            DataRecord.Reader reader = whole(part, text, isLines);
+            isRead = true;
+            return reader;
+        } finally {
+            if (!isRead) {
+                text.close();
+            }
+        }
+    }
+
+    private DataRecord.Reader whole(FilePart part, DataText text, boolean isLines) throws IOException {
+        if (format == DataFormat.CSV) {
+            return new CsvRecords(Storage.shown(part.path()), text, wanted);
+        }
+        return isLines ? new TextLines(text) : new JsonObjectReader(text);
+    }
+
+    /** Iterates over the rows of several file parts, opening one at a time. */
+    private final class Rows implements Iterator<Row>, Closeable {
+        private final Deque<FilePart> parts;
+        private final Storage storage;
+        private String file = "";
+        private DataRecord.@Nullable Reader reader;
+        private @Nullable DataRecord next;
+
+        Rows(Deque<FilePart> parts, Storage storage) {
+            this.parts = parts;
+            this.storage = storage;
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (next == null && (reader != null || !parts.isEmpty())) {
+                try {
+                    advance();
+                } catch (IOException e) {
+                    throw new RunException(
+                            FailureKind.INPUT,
+                            "Cannot read data %s: %s"
+                                    .formatted(Storage.shown(new Path(URI.create(file))), e.getMessage()),
+                            e);
+                }
+            }
+            return next != null;
+        }
+
+        private void advance() throws IOException {
+            if (reader == null) {
+                FilePart part = parts.remove();
+                file = part.file();
+                reader = open(storage, part);
+            } else {
+                next = reader.next();
+                if (next == null) {
+                    close();
+                }
+            }
+        }
+
+        @Override
+        public Row next() {
+            if (!hasNext() || next == null) {
+                throw new NoSuchElementException();
+            }
+            DataRecord record = next;
+            next = null;
+            return new GenericRowWithSchema(
+                    new Object[] {
+                        record.text(), record.wrong(), file, record.line() == 0 ? null : Long.valueOf(record.line())
+                    },
+                    SCHEMA);
+        }
+
+        @Override
+        public void close() {
+            DataRecord.Reader open = reader;
+            reader = null;
+            if (open != null) {
+                try {
+                    open.close();
+                } catch (IOException e) {
+                    throw new IllegalStateException("Cannot close %s".formatted(file), e);
+                }
+            }
+        }
+    }
+}

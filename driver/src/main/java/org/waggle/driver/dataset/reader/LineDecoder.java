@@ -1,0 +1,100 @@
+package org.waggle.driver.dataset.reader;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import org.apache.spark.sql.Row;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * Decodes lines strictly: invalid UTF-8 is rejected, not replaced.
+ *
+ * @param format the file format; a plain text line becomes one column, and all other formats arrive as JSON
+ */
+public record LineDecoder(DataFormat format) implements RowDecoder {
+    /** Column of a text file. */
+    public static final String TEXT = "text";
+
+    /** Preserves the digits of numbers, and writes only ASCII so that lone surrogates survive a round trip. */
+    public static final ObjectMapper JSON = JsonMapper.builder(SizeLimit.jsonFactory())
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.USE_BIG_INTEGER_FOR_INTS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build();
+
+    @Override
+    public JsonNode decode(Row row) throws BadRow {
+        String wrong = row.getAs(RowColumns.WRONG);
+        if (!wrong.isEmpty()) {
+            throw new BadRow("%s", wrong);
+        }
+        byte[] line = row.getAs(RowColumns.LINE);
+        return format == DataFormat.TEXT ? text(line) : object(line);
+    }
+
+    @Override
+    public boolean isBlank(Row row) {
+        String wrong = row.getAs(RowColumns.WRONG);
+        if (!wrong.isEmpty()) {
+            return false;
+        }
+        byte[] line = row.getAs(RowColumns.LINE);
+        for (byte letter : line) {
+            if (letter < 0 || letter > ' ') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static JsonNode text(byte[] line) throws BadRow {
+        try {
+            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
+            return JSON.createObjectNode().put(TEXT, text);
+        } catch (CharacterCodingException e) {
+            throw new BadRow(FileFormatCheck.NOT_UTF8);
+        }
+    }
+
+    private static JsonNode object(byte[] line) throws BadRow {
+        JsonNode node;
+        try {
+            node = JSON.readTree(line);
+        } catch (MismatchedInputException e) {
+            throw new BadRow("it has more than one JSON value (must be one object a line)");
+        } catch (JsonProcessingException e) {
+            if (new String(line, UTF_8).stripTrailing().endsWith("},")) {
+                throw new BadRow("it ends in a comma (must be JSON alone, or a list of objects in brackets)");
+            }
+            throw new BadRow("it cannot be read as JSON (%s)", said(e));
+        } catch (IOException e) {
+            throw new BadRow(FileFormatCheck.NOT_UTF8);
+        }
+        if (!node.isObject()) {
+            throw new BadRow("it is not a JSON object but %s", RowValues.kind(node));
+        }
+        return node;
+    }
+
+    /** Returns Jackson's error message without the source location. */
+    public static String said(JsonProcessingException e) {
+        String said = e.getOriginalMessage().lines().findFirst().orElse("");
+        int source = said.indexOf(" (start marker at [Source");
+        return source < 0 ? said : said.substring(0, source) + ")";
+    }
+}

@@ -1,0 +1,32 @@
+package org.waggle.driver.dataset.reader;
+
+import java.io.InputStream;
+import java.util.OptionalLong;
+import org.apache.hadoop.fs.Path;
+import org.waggle.common.storage.Storage;
+
+/** Finds overlong lines in constant memory, before a reader that holds whole lines meets them. */
+public final class LongLines {
+    private LongLines() {}
+
+    /** Returns the number, from 1, of the first line of more than some bytes in a file, which may be compressed. */
+    public static OptionalLong first(Storage storage, Path file, long maxBytes) {
+        return Storage.reading(file, () -> {
+            try (InputStream in = new PackedFile(storage, file).open()) {
+                byte[] buffer = new byte[1 << 16];
+                long line = 1;
+                long length = 0;
+                for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                    for (int i = 0; i < read; i++) {
+                        line += buffer[i] == '\n' ? 1 : 0;
+                        length = buffer[i] == '\n' || buffer[i] == '\r' ? 0 : length + 1;
+                        if (length > maxBytes) {
+                            return OptionalLong.of(line);
+                        }
+                    }
+                }
+                return OptionalLong.empty();
+            }
+        });
+    }
+}

@@ -1,0 +1,120 @@
+package org.waggle.driver.dataset.reader;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.parquet.format.PageHeader;
+import org.apache.parquet.format.Util;
+import org.apache.parquet.hadoop.ParquetFileReader;
+import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
+import org.apache.parquet.hadoop.metadata.ParquetMetadata;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.Type;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.SizeLimit;
+
+/** Reads from Parquet metadata what Spark does not report. */
+public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
+    /** Spark holds a page compressed, uncompressed, and in a column vector that grows by doubling. */
+    private static final int HEAP_PER_PAGE = 6;
+
+    /** Marks the values of type JSON, which Spark reads as strings. {@code datasets} writes its Json features so. */
+    public StructType withJsonMarked(StructType schema) {
+        MessageType stored = footer(files.get(0).getPath()).getFileMetaData().getSchema();
+        return new StructType(Stream.of(schema.fields())
+                .map(field -> stored.containsField(field.name())
+                        ? JsonColumns.marked(
+                                field,
+                                jsonPaths(stored.getType(field.name()), "").toList())
+                        : field)
+                .toArray(StructField[]::new));
+    }
+
+    private static Stream<String> jsonPaths(Type type, String path) {
+        if (type.isPrimitive()) {
+            return Stream.of(path)
+                    .filter(any -> LogicalTypeAnnotation.jsonType().equals(type.getLogicalTypeAnnotation()));
+        }
+        if (LogicalTypeAnnotation.listType().equals(type.getLogicalTypeAnnotation())) {
+            Type item = type.asGroupType().getType(0);
+            boolean isWrapped = !item.isPrimitive() && item.asGroupType().getFieldCount() == 1;
+            return jsonPaths(isWrapped ? item.asGroupType().getType(0) : item, path);
+        }
+        return type.asGroupType().getFields().stream()
+                .flatMap(field -> jsonPaths(field, path + field.getName() + "\n"));
+    }
+
+    /**
+     * Validates that an executor can load each page of some columns. Spark loads a page before it can measure a value.
+     *
+     * @throws RunException if one is too large for the heap
+     */
+    public void requireRoom(Collection<StructField> columns) {
+        Set<String> names = columns.stream().map(StructField::name).collect(Collectors.toSet());
+        long heap = spark.sparkContext().isLocal()
+                ? Runtime.getRuntime().maxMemory()
+                : spark.sparkContext().getConf().getSizeAsMb("spark.executor.memory", "1g") << 20;
+        Optional<String> objection = files.parallelStream()
+                .flatMap(file -> objection(file.getPath(), names, heap / HEAP_PER_PAGE).stream())
+                .findFirst();
+        if (objection.isPresent()) {
+            throw RunException.input("%s", objection.get());
+        }
+    }
+
+    private Optional<String> objection(Path file, Set<String> names, long limit) {
+        return footer(file).getBlocks().stream()
+                .flatMap(block -> block.getColumns().stream())
+                .filter(chunk -> names.contains(chunk.getPath().toArray()[0]))
+                .filter(chunk -> chunk.getTotalUncompressedSize() > limit && largestPage(file, chunk) > limit)
+                .findFirst()
+                .map(chunk ->
+                        ("Cannot read data %s: column '%s' has a page of %,d MB, too large for the heap (remove values"
+                                        + " %s, or write smaller row groups, or use more memory)")
+                                .formatted(
+                                        Storage.shown(file),
+                                        chunk.getPath().toArray()[0],
+                                        largestPage(file, chunk) / 1_000_000,
+                                        SizeLimit.EXCEEDED));
+    }
+
+    private long largestPage(Path file, ColumnChunkMetaData chunk) {
+        try (FSDataInputStream in = storage().fileSystem(file).open(file)) {
+            long largest = 0;
+            long position = chunk.getStartingPos();
+            while (position < chunk.getStartingPos() + chunk.getTotalSize()) {
+                in.seek(position);
+                PageHeader page = Util.readPageHeader(in);
+                largest = Math.max(largest, page.getUncompressed_page_size());
+                position = in.getPos() + Math.max(0, page.getCompressed_page_size());
+            }
+            return largest;
+        } catch (IOException e) {
+            throw ReadFailure.unreadable(file, e);
+        }
+    }
+
+    private ParquetMetadata footer(Path file) {
+        try (ParquetFileReader reader = new ParquetSchema(storage(), file).open()) {
+            return reader.getFooter();
+        } catch (IOException e) {
+            throw ReadFailure.unreadable(file, e);
+        }
+    }
+
+    private Storage storage() {
+        return new Storage(spark.sparkContext().hadoopConfiguration());
+    }
+}

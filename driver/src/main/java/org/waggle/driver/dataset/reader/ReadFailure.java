@@ -1,0 +1,70 @@
+package org.waggle.driver.dataset.reader;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkThrowable;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.ClusterFailures;
+
+/** Translates errors about unreadable files into user-facing input errors. */
+public final class ReadFailure {
+    /** Matches the Spark error conditions caused by the user's files or columns. */
+    private static final Pattern OF_FILES = Pattern.compile(
+            "(FAILED_READ_FILE|CANNOT_READ_FILE_FOOTER|UNABLE_TO_INFER_SCHEMA|MALFORMED|PATH_NOT_FOUND|AMBIGUOUS|DUPLICATED|COLUMN_ALREADY_EXISTS|UNSUPPORTED|PARQUET_TYPE).*"
+                    // Spark 3.5's names for FAILED_READ_FILE.
+                    + "|_LEGACY_ERROR_TEMP_(2055|2062|2063|2064)");
+
+    private static final Pattern FRAME = Pattern.compile("^\\[[A-Z_.]+] | SQLSTATE: .*$");
+
+    private ReadFailure() {}
+
+    /**
+     * Returns the exception to throw in place of Spark's.
+     *
+     * @param path the data path as the user gave it
+     * @param failure Spark's exception, which may be an undeclared checked one
+     */
+    public static RuntimeException of(String path, Exception failure) {
+        Optional<RunException> ofCluster = ClusterFailures.explain(failure);
+        if (ofCluster.isPresent()) {
+            return ofCluster.get();
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof RunException run) {
+                return run;
+            }
+            if (OF_FILES.matcher(condition(cause)).matches()) {
+                return new RunException(
+                        FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, said(cause)), failure);
+            }
+        }
+        return failure instanceof RuntimeException runtime ? runtime : new IllegalStateException(failure);
+    }
+
+    /** Returns the error for a file that was read without Spark. */
+    public static RunException unreadable(Path file, Exception e) {
+        return new RunException(
+                FailureKind.INPUT, "Cannot read data %s: %s".formatted(Storage.shown(file), e.getMessage()), e);
+    }
+
+    /** Returns the name of Spark's error condition, or an empty string. */
+    @SuppressWarnings("deprecation") // Spark 3.5 lacks getCondition.
+    public static String condition(Throwable failure) {
+        return failure instanceof SparkThrowable spark ? Objects.toString(spark.getErrorClass(), "") : "";
+    }
+
+    /** Returns the first line of Spark's message, without the error class and SQLSTATE. */
+    public static String said(Throwable cause) {
+        String message = String.valueOf(cause.getMessage())
+                .lines()
+                .filter(Predicate.not(String::isBlank))
+                .findFirst()
+                .orElse("");
+        return FRAME.matcher(message).replaceAll("");
+    }
+}

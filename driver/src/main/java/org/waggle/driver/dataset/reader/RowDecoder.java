@@ -1,0 +1,29 @@
+package org.waggle.driver.dataset.reader;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.Serializable;
+import org.apache.spark.sql.Row;
+import org.waggle.driver.dataset.schema.BadRow;
+
+/** Converts a Spark row from any data source to JSON. */
+public interface RowDecoder extends Serializable {
+    /** Returns the row as a JSON object that maps column names to strings, numbers, booleans or nested values. */
+    JsonNode decode(Row row) throws BadRow;
+
+    /** Returns whether the row holds no data, as with an empty line. */
+    default boolean isBlank(Row row) {
+        return false;
+    }
+
+    /** Whether tool call arguments are stored as a struct, whose fields all rows share. */
+    default boolean hasStructArguments() {
+        return false;
+    }
+
+    /** Returns the row's exact {@code values} and their {@code schema}; an empty object if they were not read. */
+    default ObjectNode typed(Row row) {
+        return JsonNodeFactory.instance.objectNode();
+    }
+}

@@ -1,0 +1,122 @@
+package org.waggle.driver.dataset.reader;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.Text;
+import org.apache.hadoop.util.LineReader;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.schema.SizeLimit;
+import org.waggle.executor.task.DataFormat;
+
+/**
+ * Describes a row's location for error messages. A task that starts in the middle of a file has no line numbers, so
+ * they are found on demand by rereading the file.
+ */
+public final class RowLocation {
+    private static final String TEXT = "text";
+
+    /** The maximum number of a row's characters to quote. */
+    private static final int SHOWN = 120;
+
+    /** Schema of the result of {@link #kept}: a location, or a line to search for in its file. */
+    public static final StructType KEPT = new StructType()
+            .add(TEXT, DataTypes.StringType)
+            .add(RowColumns.FILE, DataTypes.StringType)
+            .add(RowColumns.LINE, DataTypes.BinaryType);
+
+    private final Storage storage;
+    private String file = "";
+    private long rowsBefore;
+
+    public RowLocation(Storage storage) {
+        this.storage = storage;
+    }
+
+    /** Advances to the next row of a partition. */
+    public void next(Row row) {
+        String path = row.getAs(RowColumns.FILE);
+        rowsBefore = path.equals(file) ? rowsBefore + 1 : 0;
+        file = path;
+    }
+
+    /** Returns the current row's location, such as {@code data/train.jsonl line 12}. */
+    public String of(Row row) {
+        if (file.isEmpty()) {
+            return "a row with " + beginning(row);
+        }
+        Path path = new Path(URI.create(file));
+        Long number = row.getAs(RowColumns.ROW);
+        boolean isRecord = row.schema().getFieldIndex(RowColumns.LINE).isDefined();
+        if (isRecord && DataFormat.IMAGES.fits(path.getName())) {
+            return Storage.shown(path);
+        }
+        if (DataFormat.ARROW.fits(path.getName()) || (isRecord && DataFormat.PARQUET.fits(path.getName()))) {
+            return "%s row %d".formatted(Storage.shown(path), number);
+        }
+        if (isRecord) {
+            return "%s line %d"
+                    .formatted(
+                            Storage.shown(path),
+                            number == null ? lineNumber(path, row.getAs(RowColumns.LINE)) : number);
+        }
+        return "%s row %d".formatted(Storage.shown(path), 1 + (number == null ? rowsBefore : number));
+    }
+
+    /** Returns the start of a table row's values, because such rows have no numbers. */
+    private static String beginning(Row row) {
+        String values = IntStream.range(0, row.size())
+                .filter(i -> row.get(i) instanceof String text && !text.isEmpty() && !text.equals(ColumnText.OVERSIZED))
+                .mapToObj(i -> "%s '%s'".formatted(row.schema().fieldNames()[i], OneLine.of(row.get(i))))
+                .collect(Collectors.joining(", "));
+        return values.length() > SHOWN ? values.substring(0, SHOWN) + "…" : values.isEmpty() ? "nothing" : values;
+    }
+
+    /** Captures the current row's location, for {@link #ofKept} to resolve later in any process. */
+    public Row kept(Row row) {
+        boolean isCounted = row.schema().getFieldIndex(RowColumns.LINE).isEmpty() || row.getAs(RowColumns.ROW) != null;
+        return isCounted
+                ? RowFactory.create(of(row), file, null)
+                : RowFactory.create("", file, row.getAs(RowColumns.LINE));
+    }
+
+    /** Resolves a location captured by {@link #kept}, searching the file for the line if necessary. */
+    public String ofKept(Row kept) {
+        String text = kept.getAs(TEXT);
+        if (!text.isEmpty()) {
+            return text;
+        }
+        Path path = new Path(URI.create(kept.getAs(RowColumns.FILE)));
+        return "%s line %d".formatted(Storage.shown(path), lineNumber(path, kept.getAs(RowColumns.LINE)));
+    }
+
+    /** Returns the one-based number of the first line with these bytes. Identical lines have the same error. */
+    private long lineNumber(Path path, byte[] wanted) {
+        try (InputStream in = new PackedFile(storage, path).open();
+                LineReader lines = new LineReader(in)) {
+            Text line = new Text();
+            long number = 0;
+            while (lines.readLine(line, SizeLimit.TEXT_BYTES + 1) > 0) {
+                number++;
+                // The record of an oversized line has no bytes.
+                if (wanted.length == 0
+                        ? line.getLength() > SizeLimit.TEXT_BYTES
+                        : Arrays.equals(line.getBytes(), 0, line.getLength(), wanted, 0, wanted.length)) {
+                    return number;
+                }
+            }
+            return number;
+        } catch (IOException e) {
+            throw new IllegalStateException("Cannot read %s again".formatted(path), e);
+        }
+    }
+}

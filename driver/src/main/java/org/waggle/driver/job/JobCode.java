@@ -1,0 +1,33 @@
+package org.waggle.driver.job;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.apache.spark.SparkConf;
+import org.waggle.common.recipe.Components;
+import org.waggle.common.spi.Job;
+import org.waggle.driver.stage.RunCode;
+import org.waggle.executor.reward.external.AdaptedPython;
+import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.reward.external.PythonProgram;
+
+/**
+ * A job whose Python parts are bound to their code, which travels with the tasks. Closing it stops this JVM's workers.
+ *
+ * @param run identifies the workers
+ */
+record JobCode(String run, Job job) implements AutoCloseable {
+    /** Binds a job to code, by the files that it names. */
+    static JobCode bind(Job job, Map<String, PythonCode> code, SparkConf spark) {
+        String run = UUID.randomUUID().toString();
+        return new JobCode(run, (Job) Components.replace(job, AdaptedPython.class, part -> {
+            PythonCode own = Objects.requireNonNull(code.get(part.file()), part.file());
+            return part.bind(new PythonProgram(run, part.file(), RunCode.interpreter(part, spark), () -> own));
+        }));
+    }
+
+    @Override
+    public void close() {
+        PythonProgram.stopAll(run);
+    }
+}

@@ -1,0 +1,147 @@
+package org.waggle.driver.job;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.Lease;
+import org.waggle.common.checkpoint.Manifest;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.JobRecipe;
+import org.waggle.common.spi.Job;
+import org.waggle.common.storage.JsonLinesLog;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.metrics.NumberText;
+import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.progress.Shell;
+import org.waggle.driver.run.Reports;
+import org.waggle.driver.run.StoredCode;
+import org.waggle.driver.run.StoredPaths;
+import org.waggle.driver.spark.SparkTasks;
+import org.waggle.driver.stage.StopSignal;
+import org.waggle.driver.store.RecordTable;
+import org.waggle.executor.reward.external.PythonCode;
+
+/** Runs a {@link Job} in a run folder, from its latest intact checkpoint if there is one. */
+public final class JobRun {
+    /** The metric that counts a step's rows in the table of evaluations. */
+    public static final String EVALUATIONS = "evaluations/count";
+
+    /** The metric that has a step's seconds. */
+    public static final String SECONDS = "time/step";
+
+    private static final int PRINTED_STEPS = 20;
+
+    private final JavaSparkContext spark;
+    private final JobRecipe recipe;
+    private final RunFolder folder;
+    private final Storage storage;
+    private final RunConsole screen;
+    private final StopSignal stop;
+
+    /**
+     * Creates a run.
+     *
+     * @param stop the run finishes its step and saves a checkpoint before it stops
+     */
+    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, RunConsole screen, StopSignal stop) {
+        this.spark = spark;
+        this.recipe = recipe;
+        this.folder = folder;
+        this.storage = new Storage(spark.hadoopConfiguration());
+        this.screen = screen;
+        this.stop = stop;
+    }
+
+    /**
+     * Opens a job with the user's code as it is now, and runs no step.
+     *
+     * @throws RunException if the job cannot start
+     */
+    public static void validate(JobRecipe recipe, SparkConf settings) {
+        try (JobCode code = JobCode.bind(recipe.job(), StoredCode.originals(recipe), settings)) {
+            code.job().open(new JobCheckpoints.Start(new Seed(recipe.seed()), Optional.empty()));
+        }
+    }
+
+    /** Runs the remaining steps in a folder that has the recipe, and returns the metrics of all steps. */
+    public List<MetricsLine> run(Lease lease) {
+        StoredCode stored = new StoredCode(storage, folder);
+        stored.store(recipe);
+        stored.hints(recipe).forEach(screen::warn);
+        JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
+        int finished = checkpoints
+                .store()
+                .latestIntact(screen::warn)
+                .map(Manifest::step)
+                .orElse(0);
+        checkpoints.store().cutAfter(finished);
+        table().cutAfter(finished);
+        if (finished > 0) {
+            screen.say("resuming after step " + finished);
+        }
+        Map<String, PythonCode> python = stored.read(recipe);
+        JobRecipe prepared =
+                new ClusterResources(spark, python).prepare(new StoredPaths(storage, folder).resolve(recipe));
+        try (JobCode code = JobCode.bind(prepared.job(), python, spark.getConf());
+                JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished)) {
+            Job.Session session = code.job().open(checkpoints.start(finished));
+            for (int step = finished + 1; step <= recipe.job().steps(); step++) {
+                MetricsLine line = step(session, step, lease);
+                log.append(line.toJson());
+                end(line, session, checkpoints);
+            }
+        }
+        List<MetricsLine> lines = Reports.lines(storage, folder);
+        Reports.write(storage, folder, lines);
+        screen.say("evaluations  " + Storage.shown(folder.evaluations()));
+        screen.say("state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
+        return lines;
+    }
+
+    private RecordTable table() {
+        return new RecordTable(storage, folder.evaluations());
+    }
+
+    private MetricsLine step(Job.Session session, int step, Lease lease) {
+        long start = System.nanoTime();
+        spark.setJobDescription("step %d · evaluations".formatted(step));
+        Job.Report report = session.step(step, new SparkTasks(spark));
+        // A driver that was replaced must not overwrite its successor's rows.
+        lease.check();
+        table().write(step, report.evaluations());
+        Map<String, Double> numbers = new TreeMap<>(report.metrics());
+        numbers.put(EVALUATIONS, (double) report.evaluations().size());
+        numbers.put(SECONDS, (System.nanoTime() - start) / 1e9);
+        return new MetricsLine(step, JobCheckpoints.PHASE, recipe.name(), report.updates(), numbers, List.of());
+    }
+
+    private void end(MetricsLine line, Job.Session session, JobCheckpoints checkpoints) {
+        int step = line.step();
+        int steps = recipe.job().steps();
+        boolean stops = stop.isRequested() && step < steps;
+        // The first step may have costly preparations.
+        if (stops || step == 1 || step == steps || step % recipe.checkpoints().every() == 0) {
+            checkpoints.save(step, line.updates(), session.state());
+        }
+        if (step == steps || step % Math.max(1, steps / PRINTED_STEPS) == 0) {
+            screen.say(line.numbers().entrySet().stream()
+                    .map(number -> number.getKey() + " " + NumberText.compact(number.getValue()))
+                    .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
+        }
+        if (stops) {
+            throw new RunException(
+                    FailureKind.STOPPED,
+                    "Stopped with a checkpoint after step %d (resume with: %s)"
+                            .formatted(step, Shell.waggle("train", "--resume", Storage.shown(folder.root()))));
+        }
+    }
+}

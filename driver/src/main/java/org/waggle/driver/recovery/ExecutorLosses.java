@@ -1,0 +1,64 @@
+package org.waggle.driver.recovery;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.spark.SparkConf;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerExecutorRemoved;
+
+/** Tracks whether a run should expect to lose executors together with their blocks. It outlives rollbacks. */
+public final class ExecutorLosses extends SparkListener {
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    /** Spark reports the reason only as text. */
+    private static final Pattern PLANNED = Pattern.compile("(?i)killed by driver|decommission");
+
+    private final boolean evictsState;
+    private final InstantSource clock;
+    private final Set<String> removed = new HashSet<>();
+    private Instant lastLoss = Instant.MIN;
+    private boolean hasRolledBack;
+
+    public ExecutorLosses(SparkConf conf, InstantSource clock) {
+        boolean migrates = conf.getBoolean("spark.decommission.enabled", false)
+                && conf.getBoolean("spark.storage.decommission.enabled", false)
+                && conf.getBoolean("spark.storage.decommission.rddBlocks.enabled", true);
+        this.evictsState = conf.getBoolean("spark.dynamicAllocation.enabled", false)
+                && conf.contains("spark.dynamicAllocation.cachedExecutorIdleTimeout")
+                && !migrates;
+        this.clock = clock;
+    }
+
+    @Override
+    public synchronized void onExecutorRemoved(SparkListenerExecutorRemoved event) {
+        // The cluster manager may report a planned removal a second time, as the exit of a process.
+        if (removed.add(event.executorId()) && !PLANNED.matcher(event.reason()).find()) {
+            lastLoss = clock.instant();
+        }
+    }
+
+    /** Records that state was lost, even if its executor's removal was planned. */
+    synchronized void rolledBack() {
+        lastLoss = clock.instant();
+        hasRolledBack = true;
+    }
+
+    synchronized boolean hasRolledBack() {
+        return hasRolledBack;
+    }
+
+    /** Returns why losses are likely; empty if they are not. */
+    synchronized Optional<String> risk() {
+        if (evictsState) {
+            return Optional.of("dynamic allocation may remove executors without migrating their blocks");
+        }
+        return lastLoss.isAfter(clock.instant().minus(RECENT))
+                ? Optional.of("an executor was lost in the last hour")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,151 @@
+package org.waggle.driver.recovery;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkExecutorInfo;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.driver.progress.RunConsole;
+
+/**
+ * Rolls back to the latest checkpoint, without restarting the driver, when the only copies of some state are lost with
+ * their executors. The number of rollbacks per checkpoint is limited.
+ */
+public final class Recovery {
+    /** Maximum number of rollbacks to the same checkpoint. */
+    static final int LIMIT = 3;
+
+    private static final int POLL_MILLIS = 100;
+    private static final int PATIENCE_SECONDS = 60;
+
+    private final JavaSparkContext spark;
+    private final RunConsole screen;
+    private final String run;
+    private final IntSupplier checkpoint;
+    private final IntSupplier lastStep;
+    private final ExecutorLosses losses;
+    /** RDDs that the calling application had cached, which a rollback must keep. */
+    private final Set<Integer> foreign;
+
+    private int before = -1;
+    private int times;
+
+    /**
+     * Sets up recovery for a run.
+     *
+     * @param run the run's folder, for messages
+     * @param checkpoint step of the latest checkpoint, or 0 if there is none
+     * @param lastStep the last finished step
+     * @param losses is notified of removed executors and of rollbacks
+     */
+    public Recovery(
+            JavaSparkContext spark,
+            RunConsole screen,
+            String run,
+            IntSupplier checkpoint,
+            IntSupplier lastStep,
+            ExecutorLosses losses) {
+        this.losses = losses;
+        this.spark = spark;
+        this.screen = screen;
+        this.run = run;
+        this.checkpoint = checkpoint;
+        this.lastStep = lastStep;
+        this.foreign = Set.copyOf(spark.getPersistentRDDs().keySet());
+    }
+
+    /**
+     * Runs {@code attempt}, and retries it whenever state is lost.
+     *
+     * @param attempt resumes from the latest checkpoint
+     * @throws RunException of kind {@link FailureKind#LOST} if state is lost too often, or Spark has stopped
+     */
+    public <T> T run(Supplier<T> attempt) {
+        spark.sc().addSparkListener(losses);
+        try {
+            return retry(attempt);
+        } finally {
+            spark.sc().removeSparkListener(losses);
+        }
+    }
+
+    private <T> T retry(Supplier<T> attempt) {
+        while (true) {
+            try {
+                return attempt.get();
+            } catch (Exception e) {
+                // Includes SparkException, a checked exception that Scala does not declare.
+                String sign = LostState.sign(e).orElse("");
+                if (sign.isEmpty()) {
+                    throw e;
+                }
+                fallBack(e, sign);
+            }
+        }
+    }
+
+    private void fallBack(Exception failure, String sign) {
+        int step = checkpoint.getAsInt();
+        times = step > before ? 1 : times + 1;
+        before = step;
+        if (times > LIMIT || spark.sc().isStopped() || !isIdle()) {
+            throw LostState.told(failure, sign, run);
+        }
+        losses.rolledBack();
+        screen.warn(
+                "training state was lost with its executors (%s); restoring the checkpoint after step %d: %s repeated (attempt %d of %d for this checkpoint)"
+                        .formatted(sign, step, repeated(step), times, LIMIT));
+    }
+
+    private String repeated(int step) {
+        int finished = Math.max(0, lastStep.getAsInt() - step);
+        return finished == 0
+                ? "the current step is"
+                : "%d finished %s and the current one are".formatted(finished, finished == 1 ? "step" : "steps");
+    }
+
+    /**
+     * Cancels all jobs, releases the run's RDDs and returns whether all tasks ended in time. Old tasks must not write
+     * while their steps are repeated.
+     */
+    private boolean isIdle() {
+        spark.sc().cancelAllJobs();
+        spark.getPersistentRDDs().values().stream()
+                .filter(kept -> !foreign.contains(kept.id()))
+                .forEach(kept -> kept.unpersist(false));
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(rpcTimeoutSeconds() + PATIENCE_SECONDS);
+        while (runningTasks() > 0 && System.nanoTime() < end) {
+            if (!paused()) {
+                return false;
+            }
+        }
+        return runningTasks() == 0;
+    }
+
+    /** Spark never answers a task's request for a shuffle that was just released, so the task waits this long. */
+    private long rpcTimeoutSeconds() {
+        SparkConf conf = spark.getConf();
+        return conf.getTimeAsSeconds("spark.rpc.askTimeout", conf.get("spark.network.timeout", "120s"));
+    }
+
+    private int runningTasks() {
+        return Stream.of(spark.sc().statusTracker().getExecutorInfos())
+                .mapToInt(SparkExecutorInfo::numRunningTasks)
+                .sum();
+    }
+
+    private static boolean paused() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package org.waggle.driver.recovery;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.driver.stage.RunContext;
+import org.waggle.driver.state.Replication;
+
+/**
+ * Limits the work that a lost executor costs, by a second replica or by recovery checkpoints (decision 0051). Both
+ * follow the clock, and neither affects results. An instance lasts until the next rollback or part of the run.
+ */
+public final class StateProtection {
+    private static final Duration MAX_REPEATED = Duration.ofMinutes(10);
+
+    /** Discounts earlier steps, so that the average follows a new phase within a few steps. */
+    private static final double DECAY = 0.7;
+
+    private final Replication replication;
+    private final ExecutorLosses losses;
+    private final Supplier<Executors> executors;
+    private double recentSeconds;
+    private double recentUpdates;
+    private double lastSeconds;
+    private double unsavedSeconds;
+    private int steps;
+    private int announced;
+
+    /**
+     * The executors that are registered now.
+     *
+     * @param count 0 in local mode, which has none to lose
+     * @param cores of all of them
+     */
+    record Executors(int count, int cores) {
+        static Executors of(JavaSparkContext spark) {
+            // The status tracker also lists the driver.
+            int count = Math.max(1, spark.sc().statusTracker().getExecutorInfos().length - 1);
+            // The default parallelism is the number of cores, unless somebody has set it.
+            SparkConf conf = spark.getConf();
+            int cores = conf.contains("spark.default.parallelism")
+                    ? count * conf.getInt("spark.executor.cores", 1)
+                    : spark.defaultParallelism();
+            return new Executors(spark.isLocal() ? 0 : count, cores);
+        }
+    }
+
+    /** Makes the first choice of replicas, so it must precede loading the state. */
+    StateProtection(Replication replication, ExecutorLosses losses, Supplier<Executors> executors) {
+        this.replication = replication;
+        this.losses = losses;
+        this.executors = executors;
+        choose(Replication.ASSUMED_UPDATE_SECONDS);
+    }
+
+    public StateProtection(RunContext context, ExecutorLosses losses) {
+        this(context.replication(), losses, () -> Executors.of(context.spark()));
+    }
+
+    /** Chooses the replicas for the step that begins. Returns a line for the log if their number is new. */
+    public Optional<String> beginStep() {
+        if (steps > 0) {
+            choose(recentSeconds / recentUpdates);
+        }
+        if (announced == replication.replicas() || executors.get().count() == 0) {
+            return Optional.empty();
+        }
+        announced = replication.replicas();
+        String loss = announced == 1
+                ? "; a lost executor repeats up to about %d minutes".formatted(MAX_REPEATED.toMinutes())
+                : "";
+        return Optional.of("state replicas: %d (%s)%s".formatted(announced, replication.reason(), loss));
+    }
+
+    /** Records a finished step, whose time excludes its checkpoint. */
+    public void endStep(double seconds, int updates) {
+        steps++;
+        lastSeconds = seconds;
+        unsavedSeconds += seconds;
+        recentSeconds = DECAY * recentSeconds + seconds;
+        recentUpdates = DECAY * recentUpdates + updates;
+    }
+
+    /** Returns whether to save the finished step even if the recipe does not ask for it. */
+    public boolean needsCheckpoint() {
+        int count = executors.get().count();
+        boolean hasOneCopy = Math.min(count, replication.replicas()) == 1;
+        // Saving 1, 2, 4, … steps after a rollback keeps at least half of the progress between two losses.
+        return (losses.hasRolledBack() && Integer.bitCount(steps) == 1)
+                || (hasOneCopy && unsavedSeconds + lastSeconds > MAX_REPEATED.toSeconds());
+    }
+
+    /** Records a checkpoint of any kind. */
+    public void saved() {
+        unsavedSeconds = 0;
+    }
+
+    private void choose(double updateSeconds) {
+        losses.risk()
+                .ifPresentOrElse(
+                        replication::requireTwo,
+                        () -> replication.choose(updateSeconds, executors.get().cores()));
+    }
+}

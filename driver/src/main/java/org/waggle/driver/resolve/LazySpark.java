@@ -1,0 +1,93 @@
+package org.waggle.driver.resolve;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.TemporaryData;
+import org.waggle.driver.dataset.tables.TableSnapshots;
+
+/** Spark and a temporary folder, for a command that may need neither. Closing it stops one and deletes the other. */
+public final class LazySpark implements AutoCloseable {
+    private final Supplier<JavaSparkContext> starter;
+    private final Consumer<String> log;
+    private @Nullable JavaSparkContext context;
+    private @Nullable TemporaryData temporary;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param starter called at most once
+     * @param log receives a line for each table that is copied
+     */
+    public LazySpark(Supplier<JavaSparkContext> starter, Consumer<String> log) {
+        this.starter = starter;
+        this.log = log;
+    }
+
+    /** Returns the context, starting Spark on first use. */
+    public JavaSparkContext context() {
+        if (context == null) {
+            context = starter.get();
+        }
+        return context;
+    }
+
+    /** Returns a temporary folder that executors can read; it does not exist yet. */
+    public Path folder(String name) {
+        if (temporary == null) {
+            temporary = new TemporaryData(context());
+        }
+        return new Path(temporary.folder(), name);
+    }
+
+    /**
+     * Returns a recipe or a part of one, bound to copies of the Spark tables that it reads.
+     *
+     * @param run whose copies are preferred
+     */
+    public <T> T withTables(T recipe, Optional<RunFolder> run) {
+        return TableSnapshots.areNeeded(recipe) ? tables(run).bind(recipe) : recipe;
+    }
+
+    /** As {@link #withTables}, for use in this process only. SQLite files and JDBC databases then need no Spark. */
+    public <T> T withTablesInProcess(T recipe, Optional<RunFolder> run, Storage storage) {
+        return inProcess(storage.configuration(), run).bind(recipe);
+    }
+
+    /** Returns snapshots in the temporary folder. */
+    public TableSnapshots tables(Optional<RunFolder> run) {
+        return context().isLocal()
+                ? inProcess(context().hadoopConfiguration(), run)
+                : new TableSnapshots(context(), folder("tables"), run.map(RunFolder::tables), log);
+    }
+
+    private TableSnapshots inProcess(Configuration hadoop, Optional<RunFolder> run) {
+        return TableSnapshots.inProcess(hadoop, () -> folder("tables"), run.map(RunFolder::tables), log);
+    }
+
+    /** Instead of {@link #close}, for results that are computed later: deletes the folder when the JVM exits. */
+    public void deleteOnExit() {
+        if (temporary != null) {
+            temporary.deleteOnExit();
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (temporary != null) {
+                temporary.close();
+            }
+        } finally {
+            if (context != null) {
+                context.close();
+            }
+        }
+    }
+}

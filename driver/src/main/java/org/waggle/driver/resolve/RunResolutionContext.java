@@ -1,0 +1,268 @@
+package org.waggle.driver.resolve;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.sql.SparkSession;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.data.Choice;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.ResolutionContext;
+import org.waggle.common.recipe.ResolutionContext.Cluster;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.source.DataFiles;
+import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.TableSchemaInference;
+import org.waggle.driver.memory.GpuFit;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.replay.RecordedSamples;
+import org.waggle.driver.spark.ConfiguredCluster;
+import org.waggle.driver.spark.GpuSize;
+import org.waggle.driver.spark.SparkSessions;
+import org.waggle.driver.spark.TaskGpus;
+import org.waggle.driver.store.RolloutTable;
+import org.waggle.executor.model.LoraSelection;
+import org.waggle.executor.model.ModelSource;
+import org.waggle.executor.model.SavedSettings;
+import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.prompt.ChatTemplate;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Query;
+import org.waggle.executor.task.Table;
+
+/** Supplies the facts needed to resolve a recipe: the cluster as configured, and the models and data in storage. */
+public final class RunResolutionContext implements ResolutionContext {
+    private final Storage storage;
+    private final SparkConf settings;
+    private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, String>> columns;
+    private final List<String> models;
+    private final LongSupplier executorGpu;
+    private final Set<String> hints = new HashSet<>();
+    private final Map<String, String> decisions = new LinkedHashMap<>();
+
+    /**
+     * Creates an instance that never queries an executor for its GPU size.
+     *
+     * @param settings the configuration that the Spark session will have
+     */
+    public RunResolutionContext(Storage storage, SparkConf settings) {
+        this(storage, settings, () -> 0);
+    }
+
+    /**
+     * Creates an instance for a run that is about to start.
+     *
+     * @param executorGpu returns the bytes of an executor's GPU, or 0 if unknown; called only if the settings do not
+     *     determine the size
+     */
+    public RunResolutionContext(Storage storage, SparkConf settings, LongSupplier executorGpu) {
+        this(storage, settings, executorGpu, new ConcurrentHashMap<>(), List.of());
+    }
+
+    private RunResolutionContext(
+            Storage storage,
+            SparkConf settings,
+            LongSupplier executorGpu,
+            Map<String, Map<String, String>> columns,
+            List<String> models) {
+        this.storage = storage;
+        this.settings = settings;
+        this.columns = columns;
+        this.models = models;
+        this.executorGpu = executorGpu;
+    }
+
+    @Override
+    public ResolutionContext forModels(List<String> folders) {
+        return new RunResolutionContext(storage, settings, executorGpu, columns, folders);
+    }
+
+    private boolean generatesImages() {
+        return models.stream().anyMatch(model -> generatesImages(storage, model));
+    }
+
+    /** Whether the model in a folder or on the Hub generates images. */
+    public static boolean generatesImages(Storage storage, String model) {
+        return ModelSource.resolve(storage, model).folder().spec().mediaType().startsWith("image/");
+    }
+
+    private FileSchemaInference look(String path) {
+        return new FileSchemaInference(storage, path, this::generatesImages);
+    }
+
+    @Override
+    public OptionalLong rows(String path, String format) {
+        return dataFormat(format).map(look(path)::rows).orElse(OptionalLong.empty());
+    }
+
+    /** Returns the storage from which models and data are read. */
+    public Storage storage() {
+        return storage;
+    }
+
+    @Override
+    public Cluster cluster() {
+        return ConfiguredCluster.of(settings);
+    }
+
+    @Override
+    public Optional<PromptRecipe> guidance(String folder) {
+        return new SavedSettings(
+                        storage, ModelSource.resolve(storage, folder).folder().folder())
+                .guidance();
+    }
+
+    @Override
+    public Checkpoint checkpoint(String folder) {
+        return checkpoints.computeIfAbsent(folder, path -> {
+            ModelSpec model = ModelSource.resolve(storage, path).folder().spec();
+            return new Checkpoint(
+                    model.shape().layout().size(),
+                    ChatTemplate.of(model.files()).isPresent(),
+                    model.shape().hidden(),
+                    model.adapter() instanceof AdapterRecipe.Lora,
+                    model.media()
+                            .map(MediaShape::usualSteps)
+                            .orElse(model.shape().maxPositions() / 2),
+                    selection -> new LoraSelection(model.shape(), selection).targets(this::hint));
+        });
+    }
+
+    /** Logs each hint only once, because a recipe may be resolved several times. */
+    private void hint(String text) {
+        if (hints.add(text)) {
+            LoggerFactory.getLogger(RunResolutionContext.class).warn("hint: {}", text);
+        }
+    }
+
+    @Override
+    public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        long reported = GpuSize.isAssumed(settings) ? executorGpu.getAsLong() : 0;
+        return new GpuFit(reported > 0 ? reported : GpuSize.promised(settings), TaskGpus.tasksPerGpu(settings))
+                .engine(RunMemory.of(recipe, storage), open);
+    }
+
+    @Override
+    public String pinned(String model) {
+        return ModelSource.pinned(storage, model);
+    }
+
+    @Override
+    public String format(String path) {
+        return look(path).format().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public Map<String, String> columns(String path, String format) {
+        // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
+        return dataFormat(format)
+                .map(known -> columns.computeIfAbsent(
+                        known + " " + path + models, key -> look(path).columns(known)))
+                .orElse(Map.of());
+    }
+
+    @Override
+    public boolean hasHeldOutSplit(String path, String format) {
+        try {
+            return dataFormat(format)
+                    .filter(known -> new DataFiles(storage, known).hasHeldOutSplit(path))
+                    .isPresent();
+        } catch (RunException e) {
+            // A recipe that names its format and columns can be read without its data; reading them reports this.
+            if (e.kind() == FailureKind.INPUT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<DataFormat> dataFormat(String name) {
+        return Stream.of(DataFormat.values())
+                .filter(format -> format.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    @Override
+    public Map<String, String> columnsOfTable(String name, String sql) {
+        String path = Table.shown(name);
+        String query = Table.query(name, sql);
+        return columns.computeIfAbsent(
+                query + models,
+                asked -> withTables(
+                        session -> TableSchemaInference.imageColumns(session, path, query, this::generatesImages)
+                                .orElseGet(() -> TableSchemaInference.columns(session, path, query))));
+    }
+
+    @Override
+    public Map<String, String> columnsOfSamples(String sql) {
+        return columnsOfRows(OneLine.of(sql), Query.over(RolloutTable.noRows(), sql));
+    }
+
+    /**
+     * Infers a query's columns. Cached, because repeated phases share a query and it may have to start a Spark session.
+     */
+    private Map<String, String> columnsOfRows(String path, String query) {
+        return columns.computeIfAbsent(
+                query, asked -> withTables(session -> TableSchemaInference.columns(session, path, asked)));
+    }
+
+    private <T> T withTables(Function<SparkSession, T> look) {
+        Optional<SparkSession> running = SparkSessions.running();
+        if (running.isPresent()) {
+            return look.apply(running.get());
+        }
+        SparkSession catalogs = SparkSessions.catalogs(settings);
+        try {
+            return look.apply(catalogs);
+        } finally {
+            catalogs.stop();
+        }
+    }
+
+    /**
+     * Checks that the query of each replay phase can supply recorded completions.
+     *
+     * @throws RunException if one cannot; the message quotes the query
+     */
+    public void requireRecorded(Recipe recipe) {
+        for (PhaseRecipe phase : recipe.phases()) {
+            if (phase.replays() && phase.task() instanceof Query query) {
+                String shown = OneLine.of(query.sql());
+                String objection = withTables(session -> RecordedSamples.objection(
+                        TableSchemaInference.rows(session, shown, Query.over(RolloutTable.noRows(), query.sql()))));
+                if (!objection.isEmpty()) {
+                    throw RunException.input("%s, phases.%s.task: %s", objection, phase.name(), shown);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void decided(String key, String value, String rule) {
+        decisions.put(key, "# auto          %s: %s (%s)\n".formatted(key, value, rule));
+    }
+
+    /** Returns the settings chosen automatically so far, one per line. */
+    public String decisions() {
+        return String.join("", decisions.values());
+    }
+}

@@ -1,0 +1,93 @@
+package org.waggle.driver.resolve;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.common.recipe.SamplerFit;
+import org.waggle.common.spi.Component;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Sampler;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.MediaCheck;
+import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.inference.ComponentModels;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.score.SamplerRunner;
+import org.waggle.executor.score.ScoreWorker;
+
+/**
+ * A sampler and its rewards, as the user names them outside a training run.
+ *
+ * @param sampler inline YAML, or the name of a YAML file
+ * @param reward the same; empty for none
+ * @param samplerName the name of the first argument, for messages
+ * @param rewardName that of the second
+ */
+public record SamplerSpec(String samplerName, String sampler, String rewardName, String reward) {
+    private static final int REWARD_SECONDS = 600;
+
+    /**
+     * Reads and validates both.
+     *
+     * @param settings fill in the sampler's {@code settings} where it sets none itself
+     * @param samples completions of each prompt
+     * @throws RunException if one is invalid, or does not fit the other or the model
+     */
+    public SamplerRunner read(
+            RunResolutionContext around, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
+        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()), around);
+        Sampler read =
+                yaml(around.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));
+        requireSupport(samplerName, read, model);
+        String objection = read.objection(model.mediaType());
+        if (!objection.isEmpty()) {
+            throw RunException.input("Invalid %s: %s", samplerName, objection);
+        }
+        model.media().ifPresent(media -> media.validate(read.settings()));
+        if (reward.isEmpty() && read.usesRewards()) {
+            throw RunException.input("Missing value: %s (the sampler needs one)", rewardName);
+        }
+        if (!reward.isEmpty() && !read.usesRewards() && model.media().isEmpty()) {
+            throw RunException.input(
+                    "Invalid %s: the sampler calls no reward (remove it, or choose a sampler such as best-of-n)",
+                    rewardName);
+        }
+        Optional<RewardRecipe> rewards = Optional.of(reward)
+                .filter(spec -> !spec.isEmpty())
+                .map(spec -> yaml(around.storage(), rewardName, spec, reader::rewards));
+        Set<String> channels = rewards.map(recipe -> recipe.rewards().keySet()).orElse(Set.of());
+        new SamplerFit(SamplerRunner.MAX_SLOTS, samples, channels)
+                .contradictions(samplerName, read).stream().findFirst().ifPresent(sentence -> {
+                    throw RunException.input("%s", sentence);
+                });
+        return new SamplerRunner(
+                read,
+                rewards.map(recipe -> worker(recipe, model, around.storage(), seed))
+                        .orElse(null));
+    }
+
+    private static <T> T yaml(Storage storage, String name, String spec, BiFunction<String, String, T> reader) {
+        return EnvironmentSpec.isFile(spec)
+                ? reader.apply(spec, EnvironmentSpec.text(storage, spec))
+                : reader.apply(name, spec);
+    }
+
+    private ScoreWorker worker(RewardRecipe recipe, ModelSpec model, Storage storage, Seed seed) {
+        recipe.rewards().values().forEach(each -> requireSupport(rewardName, each, model));
+        new ComponentModels(recipe).validated(storage);
+        return ScoreWorker.of(recipe, REWARD_SECONDS, FailedReward.STOP, seed);
+    }
+
+    private static void requireSupport(String name, Component component, ModelSpec model) {
+        if (!component.supports(model.mediaType())) {
+            throw RunException.input("%s", MediaCheck.unsupported(name, model.mediaType()));
+        }
+    }
+}
