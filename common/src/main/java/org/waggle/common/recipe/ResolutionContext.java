@@ -24,7 +24,7 @@ public interface ResolutionContext {
      *
      * @param parameters parameter count
      * @param hasChatTemplate whether it has a chat template
-     * @param hiddenSize width of its residual stream
+     * @param hiddenSize width of its residual stream; 0 if it can have no value head
      * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
      * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
      *     default number of steps

@@ -56,7 +56,7 @@ public record BenchWork(int groups, int samples, int completionTokens, GradientW
      * all but the last token of each completion.
      */
     double tokensPerSecond(Policy policy, LaneTimer timer) {
-        List<TrainingItem> items = items(policy.shape().vocabulary());
+        List<TrainingItem> items = items(policy.shape().asText().vocabulary());
         double seconds = timer.seconds(() -> {
             try (GradientAccumulator gradient = policy.accumulator()) {
                 worker.run(items, gradient, null);

@@ -43,7 +43,7 @@ public record GenerationBench(OpenPolicy policy) {
     }
 
     private Sampler.Request request(int index) {
-        int[] prompt = BenchWork.ids(index, PROMPT_TOKENS, policy.spec().shape().vocabulary());
+        int[] prompt = BenchWork.ids(index, PROMPT_TOKENS, policy.spec().text().vocabulary());
         return new Sampler.Request(new Problem("bench-" + index, "", "", Map.of()), prompt, 0, 1, new Seed(index), 0);
     }
 

@@ -20,10 +20,10 @@ import org.waggle.driver.dataset.tables.TableSnapshots;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.GuidedTraining;
-import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhaseExamples;
 import org.waggle.driver.phase.PhaseTasks;
 import org.waggle.driver.phase.RewardHacking;
+import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.RowCounts;
 import org.waggle.driver.run.TemplateDateHint;
@@ -74,7 +74,7 @@ public final class DataCheck implements AutoCloseable {
                         .environment());
         for (Recipe part : opened.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-            new MediaCheck(part, model.mediaType()).validatePythonRewards();
+            RunRules.of(model).validatePythonRewards(part);
             if (EnvironmentCheck.appliesTo(part)) {
                 new EnvironmentCheck(part, environment.orElseThrow(), model)
                         .hints()

@@ -67,13 +67,12 @@ public final class RunPlan {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
-        String text = model.shape().isEncoder() ? "does not apply to an encoder" : "batch-invariant on this hardware";
-        String alone =
-                model.media().isPresent() ? "reproducible on CPUs; other lanes or slots change the rounding" : text;
         return "# precision     %s\n# sampling      %s\n"
                 .formatted(
                         tried(() -> PrecisionStage.here(engine), type),
-                        tried(() -> BatchInvarianceStage.here(model.shape(), model.adapter(), engine), alone));
+                        tried(
+                                () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
+                                model.modality().reproducibility()));
     }
 
     /** Returns a line for each inference server. One that is down is no error, since it may be started later. */

@@ -120,7 +120,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
     }
 
     private static EpisodeRecipe shortened(EpisodeRecipe limits, ModelSpec model) {
-        int turnTokens = limits.maxTurnTokens() == 0 ? model.shape().maxPositions() : limits.maxTurnTokens();
+        int turnTokens = limits.maxTurnTokens() == 0 ? model.text().maxPositions() : limits.maxTurnTokens();
         return new EpisodeRecipe(
                 Math.min(limits.maxTurns(), SHORT_TURNS),
                 (int) Math.min(

@@ -50,7 +50,6 @@ record CurationRewards(List<ScoreWorker> workers, List<Model> models) {
     boolean readConversations() {
         return models.stream()
                 .map(Model::spec)
-                .allMatch(spec -> spec.prompts() instanceof PromptRecipe.Chat
-                        || spec.shape().isEncoder());
+                .allMatch(spec -> spec.prompts() instanceof PromptRecipe.Chat || spec.isEncoder());
     }
 }

@@ -18,7 +18,7 @@ import org.waggle.driver.dataset.snapshot.DataCounts;
 import org.waggle.driver.dataset.snapshot.Snapshot;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest;
 import org.waggle.driver.dataset.snapshot.SnapshotTask;
-import org.waggle.driver.dataset.validation.PreprocessingCheck;
+import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.executor.policy.ModelSpec;
@@ -71,7 +71,7 @@ public final class Datasets {
         }
         RequiredColumns ofRows = task instanceof DerivedTask derived ? needs.of(derived) : needs;
         if (model != null) {
-            new PreprocessingCheck(settings, ofRows, model).require(task);
+            DataRules.of(settings, ofRows, model).requirePreprocessing(task);
         }
         SnapshotManifest manifest = SnapshotManifest.read(new Storage(spark.hadoopConfiguration()), folder)
                 .orElseGet(() -> written(new Snapshot(spark, settings, model, ofRows), folder));

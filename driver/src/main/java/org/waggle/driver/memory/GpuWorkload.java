@@ -21,9 +21,9 @@ import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ScriptArguments;
 import org.waggle.executor.engine.SequenceCost;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.gradient.MicroBatches;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.policy.ModelSpec;
@@ -52,7 +52,7 @@ public record GpuWorkload(
 
     /** Returns the bytes that {@link MemoryPlan} reserves, and the {@link ScriptArguments} of every micro-batch. */
     public Map<String, Object> plan() {
-        ModelShape shape = ModelConfig.read(config, "config.json");
+        TextShape shape = ModelConfig.read(config, "config.json");
         ModelSpec spec = spec(shape);
         List<TrainingSequence> sequences = sequences(shape);
         int longest =
@@ -95,7 +95,7 @@ public record GpuWorkload(
         return Map.of("decoding", arguments.decoding(slots, prompt, longest), "decoding_bytes", bytes);
     }
 
-    private ModelSpec spec(ModelShape shape) {
+    private ModelSpec spec(TextShape shape) {
         AdapterRecipe adapter =
                 loraRank == 0 ? new AdapterRecipe.None() : new Lora(loraRank, loraRank, AdapterLayout.modules(shape));
         return QuantizedModels.spec(
@@ -135,7 +135,7 @@ public record GpuWorkload(
         return new WeightMemory(new BaseModel(spec, "", OptionalInt.empty()), precision, chosen, Device.GPU);
     }
 
-    private List<TrainingSequence> sequences(ModelShape shape) {
+    private List<TrainingSequence> sequences(TextShape shape) {
         List<TrainingSequence> sequences = new ArrayList<>();
         for (Lengths group : groups) {
             Check.that(group.prompt() >= 1, "prompt", group.prompt(), "must be >= 1");

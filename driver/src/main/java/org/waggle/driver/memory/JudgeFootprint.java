@@ -62,7 +62,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
 
     /** An LLM judge's KV cache, or the activations of a reward model's forward pass. */
     private double lane() {
-        int tokens = Math.min(spec().shape().maxPositions(), scoredTokens);
+        int tokens = Math.min(spec().text().maxPositions(), scoredTokens);
         return generates()
                 ? callers.stream().mapToLong(this::cache).max().orElse(0)
                 : spec().shape()
@@ -79,7 +79,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                     .max()
                     .orElse(0);
         }
-        int longest = Math.min(spec().shape().maxPositions(), scoredTokens);
+        int longest = Math.min(spec().text().maxPositions(), scoredTokens);
         return memory.training(
                 Activations.RECOMPUTED,
                 memory.microBatchTokens(JudgeModel.MICRO_BATCH_TOKENS, 1, longest),
@@ -101,7 +101,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                 + instructions / BYTES_PER_TOKEN
                 + (long) scoredTokens * (reward.compares() ? groupSize : 1)
                 + (long) reward.sampling().maxTokens() * (reward.criteria() ? 2 : 1);
-        return (int) Math.min(spec().shape().maxPositions(), tokens);
+        return (int) Math.min(spec().text().maxPositions(), tokens);
     }
 
     List<String> lines(Device device) {
@@ -124,7 +124,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
     }
 
     Optional<String> contextHint() {
-        int positions = spec().shape().maxPositions();
+        int positions = spec().text().maxPositions();
         int generatedTokens = callers.stream()
                 .mapToInt(reward -> reward.sampling().maxTokens())
                 .max()
@@ -140,7 +140,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
                                 positions,
                                 scoredTokens,
                                 generates() ? " and the verdict " + generatedTokens : "",
-                                spec().shape().isEncoder() ? "set truncate: true, " : ""));
+                                spec().isEncoder() ? "set truncate: true, " : ""));
     }
 
     private boolean generates() {

@@ -64,7 +64,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
                         otherVersions(),
                         decodes() ? generation() : List.<MemoryPart>of(),
                         gradient(),
-                        device.isGpu() ? gpuMicroBatch() : cpuMicroBatch())
+                        device.isGpu() ? gpuMicroBatch() : rules().cpuMicroBatch(this))
                 .flatMap(List::stream)
                 .filter(part -> part.bytes() > 0)
                 .toList();
@@ -111,10 +111,10 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
     private List<MemoryPart> otherVersions() {
         List<MemoryPart> parts = new ArrayList<>();
         if (hasReference()) {
-            parts.add(weights().version(When.ALWAYS, "reference model weights", ""));
+            parts.add(weights().otherVersion("reference model weights", ""));
         }
         if (recipe.evaluators().values().stream().anyMatch(Evaluator::usesInitialModel)) {
-            parts.add(weights().version(When.ALWAYS, "initial model weights", "; for evaluation"));
+            parts.add(weights().otherVersion("initial model weights", "; for evaluation"));
         }
         return parts;
     }
@@ -131,20 +131,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
                 && recipe.evaluators().isEmpty();
         int slots = onlyPreviews ? PREVIEW_SLOTS : engine().slots();
         int tokens = planned.longestSequence(recipe);
-        double cache = sizes().decoding(precision()).cache(slots, tokens);
-        if (model().media().isPresent()) {
-            return List.of(ofRolloutLane("activations", cache, "at most: %d slots".formatted(slots)));
-        }
-        double working = sizes().gpu(precision()).decoding(slots, Math.min(tokens, planned.longestPrompt()), tokens);
-        return List.of(
-                weights().isAdapted()
-                        ? weights().decodingCopy(When.ALWAYS, engine().decodingWeights())
-                        : weights()
-                                .decodingCopy(When.GENERATION, engine().decodingWeights())
-                                .sharedAs(""),
-                ofRolloutLane("KV cache", cache, "at most: %d slots of %,d tokens".formatted(slots, tokens)),
-                ofRolloutLane("prefill and sampling", device.isGpu() ? working : 0, "at most"),
-                ofRolloutLane("expanded base weights", expanded(Activations.RECOMPUTED), "at most"));
+        return rules().generation(this, slots, tokens);
     }
 
     private List<MemoryPart> gradient() {
@@ -157,30 +144,7 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
                                 bytes,
                                 "float32")
                         .on(device),
-                ofLane("expanded base weights", expanded(activations()), "at most"));
-    }
-
-    private List<MemoryPart> cpuMicroBatch() {
-        ActivationMemory memory = model().shape().activationMemory(precision());
-        boolean isMedia = model().media().isPresent();
-        MemoryPart layers = ofLane(
-                "activations",
-                (double) memory.layers(activations(), engine().microBatchTokens()),
-                "%,d tokens, %s"
-                        .formatted(
-                                engine().microBatchTokens(),
-                                activations() == Activations.KEPT || isMedia
-                                        ? "of all layers"
-                                        : "layer inputs, plus one full layer"));
-        return isMedia
-                ? List.of(layers)
-                : List.of(
-                        layers,
-                        ofLane("outer layer's weights", (double) memory.widened(), "float32, one at a time"),
-                        ofLane(
-                                "head",
-                                (double) memory.head(engine().headChunkTokens()),
-                                "%,d tokens at once".formatted(engine().headChunkTokens())));
+                ofLane("expanded base weights", rules().expanded(weights(), activations()), "at most"));
     }
 
     private List<MemoryPart> gpuMicroBatch() {
@@ -209,31 +173,27 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
             return planned.longestSequence(recipe);
         }
         return DerivedTask.source(recipe.of(phase).node(model().name()).task()) instanceof RowTask dataset
-                ? Math.min(model().shape().maxPositions(), dataset.plannedTokens())
+                ? model().modality().withinContext(dataset.plannedTokens())
                 : 0;
     }
 
-    private MemoryPart ofLane(String what, double bytes, String remark) {
+    MemoryPart ofLane(String what, double bytes, String remark) {
         return new MemoryPart(When.GRADIENT, Owner.LANE, what, bytes, remark).on(device);
     }
 
-    private MemoryPart ofRolloutLane(String what, double bytes, String remark) {
+    MemoryPart ofRolloutLane(String what, double bytes, String remark) {
         return new MemoryPart(When.GENERATION, Owner.ROLLOUT_LANE, what, bytes, remark).on(device);
     }
 
-    private double expanded(Activations activations) {
-        return weights().isAdapted() ? weights().expanded(activations) : 0;
-    }
-
-    private WeightMemory weights() {
+    WeightMemory weights() {
         return new WeightMemory(planned.base(), precision(), engine().offload(), device);
     }
 
-    private Activations activations() {
+    Activations activations() {
         return ComputeSettings.of(engine(), OptionalInt.empty()).activations();
     }
 
-    private ModelSizes sizes() {
+    ModelSizes sizes() {
         return planned.base().sizes();
     }
 
@@ -248,11 +208,21 @@ record MemoryPlan(Recipe recipe, PlannedModel planned, Device device) {
                         !(reference instanceof ReferenceRecipe.None || reference instanceof ReferenceRecipe.Base));
     }
 
-    private Precision precision() {
+    Precision precision() {
         return engine().precision();
     }
 
-    private EngineRecipe engine() {
+    EngineRecipe engine() {
         return recipe.engine();
+    }
+
+    MemoryPart layerActivations(ActivationMemory memory, String kept) {
+        int tokens = engine().microBatchTokens();
+        return ofLane(
+                "activations", (double) memory.layers(activations(), tokens), "%,d tokens, %s".formatted(tokens, kept));
+    }
+
+    private MemoryRules rules() {
+        return MemoryRules.of(model());
     }
 }

@@ -1,7 +1,6 @@
 package org.waggle.driver.memory;
 
 import java.util.Optional;
-import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.Recipe;
@@ -24,17 +23,8 @@ public final class OffloadSupport {
     }
 
     static Optional<DeferredRecipeError> objection(Offload offload, ModelSpec model) {
-        if (offload.movesActivations() && model.media().isPresent()) {
-            return Optional.of(new DeferredRecipeError(
-                    "engine.offload",
-                    "%s is a diffusion model, which cannot be offloaded (must be auto or none)"
-                            .formatted(model.name())));
-        }
-        return offload == Offload.BASE && !(model.adapter() instanceof AdapterRecipe.Lora)
-                ? Optional.of(new DeferredRecipeError(
-                        "engine.offload",
-                        "base needs a frozen base model, but all weights of %s are trained (train a LoRA adapter, or offload only activations)"
-                                .formatted(model.name())))
-                : Optional.empty();
+        return MemoryRules.of(model)
+                .objection(offload, model)
+                .map(reason -> new DeferredRecipeError("engine.offload", reason));
     }
 }

@@ -54,6 +54,6 @@ record PlannedModel(BaseModel base, int longestPrompt) {
                 .mapToInt(SamplingSettings::maxTokens)
                 .max()
                 .orElse(0);
-        return (int) Math.min(spec().shape().maxPositions(), (long) longestPrompt + completion);
+        return spec().modality().withinContext((long) longestPrompt + completion);
     }
 }

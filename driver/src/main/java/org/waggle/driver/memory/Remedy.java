@@ -4,7 +4,6 @@ import java.util.List;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.Offload;
-import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.model.QuantizedModels;
@@ -41,7 +40,9 @@ enum Remedy {
     RunMemory applyTo(RunMemory run) {
         return switch (this) {
             case LORA -> run.withTrained(Remedy::adapted);
-            case NF4 -> run.withTrained(model -> model.adapter() instanceof Lora ? quantized(model) : model);
+            case NF4 ->
+                run.withTrained(
+                        model -> model.adapter() instanceof Lora ? QuantizedModels.mostQuantized(model) : model);
             case BFLOAT16 -> run.withEngine("precision", Precision.BFLOAT16);
             case CHECKPOINTING -> run.withEngine("gradient-checkpointing", true);
             case OFFLOAD -> run.withEngine("offload", Offload.AUTO);
@@ -51,7 +52,9 @@ enum Remedy {
             case LANES -> run.withEngine("lanes", 1).withEngine("rollout-lanes", 1);
             case ONE_REPLICA -> run.withEngine("state-replicas", "1");
             case JUDGES_BFLOAT16 -> run.withJudges(judge -> judge.with(Precision.BFLOAT16, judge.spec()));
-            case JUDGES_NF4 -> run.withJudges(judge -> judge.with(judge.judge().precision(), quantized(judge.spec())));
+            case JUDGES_NF4 ->
+                run.withJudges(
+                        judge -> judge.with(judge.judge().precision(), QuantizedModels.mostQuantized(judge.spec())));
         };
     }
 
@@ -59,10 +62,6 @@ enum Remedy {
         return model.adapter() instanceof Lora
                 ? model
                 : model.with(new Lora(RANK, RANK, LoraTargets.of(model.shape()).allLinear()), model.files());
-    }
-
-    private static ModelSpec quantized(ModelSpec model) {
-        return model.media().isPresent() ? model : QuantizedModels.spec(model, Quantization.NF4);
     }
 
     private static RunMemory served(RunMemory run) {

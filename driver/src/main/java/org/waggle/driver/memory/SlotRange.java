@@ -24,10 +24,12 @@ record SlotRange(int min, int max) {
                         recipe.evaluators().values().stream().flatMap(evaluator -> evaluator.search().stream()))
                 .toList();
         int widest = samplers.stream().mapToInt(Sampler::slotsNeeded).max().orElse(1);
-        // Searches and diffusion models use several slots per completion.
-        boolean isCountable = samplers.stream().allMatch(PlainSampler.class::isInstance)
-                && run.trained().allMatch(model -> model.media().isEmpty());
-        long sequences = isCountable ? sequencesPerLane(recipe) : 0;
+        // A search uses several slots per completion.
+        long completions = samplers.stream().allMatch(PlainSampler.class::isInstance) ? sequencesPerLane(recipe) : 0;
+        long sequences = run.trained()
+                .mapToLong(model -> MemoryRules.of(model).usableSlots(completions))
+                .max()
+                .orElse(completions);
         int limit = run.engine().slots();
         return new SlotRange(padded(widest, limit), sequences == 0 ? limit : padded(sequences, limit));
     }

@@ -21,33 +21,47 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
     /** The indices and float32 values of {@code block_rows} in stored.py. */
     private static final double NF4_GPU_TEMPORARY_BYTES = 8.0 * (1 << 24);
 
-    /**
-     * Returns whether a trained model is a frozen base with an adapter beside it. A diffusion policy copies its base.
-     */
     boolean isAdapted() {
-        return spec().adapter() instanceof Lora && spec().media().isEmpty();
+        return spec().adapter() instanceof Lora;
     }
 
     /** Returns the weights of a trained model. */
     List<MemoryPart> trained() {
-        List<MemoryPart> parts = new ArrayList<>(spec().adapter() instanceof Lora ? frozen() : List.of());
-        parts.add(version(When.ALWAYS, isAdapted() ? "adapter" : "weights", "; twice while lanes use two versions"));
+        List<MemoryPart> parts = new ArrayList<>(isAdapted() ? frozen() : List.of());
+        Version version = version();
+        parts.add(part(version, version.name(), "; twice while lanes use two versions"));
         return parts;
+    }
+
+    /** Returns a further version of what is trained, such as the reference policy. */
+    MemoryPart otherVersion(String what, String remark) {
+        return part(version(), what, remark);
+    }
+
+    private Version version() {
+        return MemoryRules.of(spec()).version(this);
+    }
+
+    private MemoryPart part(Version version, String what, String remark) {
+        return new MemoryPart(When.ALWAYS, Owner.PROCESS, what, version.bytes(), version.type() + remark).on(device);
+    }
+
+    /** What each version of a trained model holds of its own. */
+    record Version(String name, double bytes, String type) {}
+
+    Version allWeights() {
+        return new Version("weights", (double) sizes().values() * precision.bytes(), type());
+    }
+
+    Version adapter() {
+        // Joining the adapters of fused projections pads their copy with zeros.
+        double bytes = (double) sizes().trained() * (Float.BYTES + 2 * precision.bytes());
+        return new Version("adapter", bytes, "float32, and a copy to compute with");
     }
 
     /** Returns the weights of a model that only scores. */
     List<MemoryPart> forInference() {
         return isAdapted() ? trained() : frozen();
-    }
-
-    /** Returns one version of what is trained. */
-    MemoryPart version(When when, String what, String remark) {
-        // Joining the adapters of fused projections pads their copy with zeros.
-        double bytes = isAdapted()
-                ? (double) sizes().trained() * (Float.BYTES + 2 * precision.bytes())
-                : (double) sizes().values() * precision.bytes();
-        String type = isAdapted() ? "float32, and a copy to compute with" : type();
-        return new MemoryPart(when, Owner.PROCESS, what, bytes, type + remark).on(device);
     }
 
     /** Returns the frozen base, which a process holds once. */

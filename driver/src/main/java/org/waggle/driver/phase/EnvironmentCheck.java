@@ -131,6 +131,6 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
                 .mapToInt(SamplingSettings::maxTokens)
                 .max()
                 .orElse(0);
-        return recipe.episodes().longestPrompt(model.shape().maxPositions(), sampled);
+        return recipe.episodes().longestPrompt(model.text().maxPositions(), sampled);
     }
 }

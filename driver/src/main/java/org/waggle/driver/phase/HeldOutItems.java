@@ -38,7 +38,7 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
 
     @Override
     public List<TrainingItem> between(ModelSpec model, long from, long to) {
-        ItemMaker maker = phase.items(task.with(new HeldOutView(task.component())), SEED, model.shape());
+        ItemMaker maker = phase.items(task.with(new HeldOutView(task.component())), SEED, model);
         Prompts prompts = TokenizerCache.prompts(model);
         List<Optional<TrainingItem>> items = task.askEach(
                 LongStream.range(from, to).boxed().toList(),

@@ -19,12 +19,12 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.LabelWorker;
 import org.waggle.executor.gradient.RatingWorker;
 import org.waggle.executor.gradient.ReasoningSteps;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
@@ -80,10 +80,10 @@ public record Labelled(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
         return isRated()
-                ? new RatingWorker(task, seed, shape.maxPositions(), objective.attributes())
-                : new LabelWorker(task, seed, shape.maxPositions(), new ReasoningSteps(separator));
+                ? new RatingWorker(task, seed, model.text().maxPositions(), objective.attributes())
+                : new LabelWorker(task, seed, model.text().maxPositions(), new ReasoningSteps(separator));
     }
 
     @Override

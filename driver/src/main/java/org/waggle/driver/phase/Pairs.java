@@ -17,10 +17,10 @@ import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.TrainingSignal;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.gradient.PreferenceWorker;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
 
 /** A phase that trains on preference pairs of chosen and rejected completions. */
 @Doc("Preference training on pairs of chosen and rejected completions.")
@@ -69,8 +69,8 @@ public record Pairs(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
-        return new PreferenceWorker(task, seed, shape.maxPositions());
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        return new PreferenceWorker(task, seed, model.text().maxPositions());
     }
 
     @Override

@@ -51,6 +51,8 @@ public record PhaseExamples(
         Guarded<Task> task,
         Seed seed,
         @Nullable Guarded<Environment> environment) implements Serializable {
+    static final String PROMPT_ONLY = "prompt only";
+
     /** Problems searched for parts that the chat template omits. */
     private static final int PROBED = 64;
 
@@ -106,16 +108,12 @@ public record PhaseExamples(
                 .flatMap(problem -> omitted(prompts, problem).stream())
                 .distinct()
                 .forEach(part -> lines.add("hint: the model's chat template leaves out " + part));
-        if (model.media().isEmpty()) {
-            PromptInspection inspection = new PromptInspection(prompts);
-            Stream.concat(controlToken(inspection, probed).stream(), missingStop(inspection, probed).stream())
-                    .forEach(hint -> lines.add("hint: " + hint));
-        }
+        RunRules.of(model).hints(this, probed).forEach(hint -> lines.add("hint: " + hint));
         return lines;
     }
 
     /** The rows of a dataset have all been searched when they were read. */
-    private Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
+    Optional<String> controlToken(PromptInspection inspection, List<Problem> probed) {
         return probed.stream()
                 .filter(problem -> !(DerivedTask.source(task.component()) instanceof SnapshotTask))
                 .flatMap(problem -> inspection.controlToken(problem, Stream.empty()).stream())
@@ -125,7 +123,7 @@ public record PhaseExamples(
                                 ::formatted);
     }
 
-    private Optional<String> missingStop(PromptInspection inspection, List<Problem> probed) {
+    Optional<String> missingStop(PromptInspection inspection, List<Problem> probed) {
         Optional<String> remedy = inspection
                 .endOfTurnWithoutStop(probed.get(0))
                 .map(
@@ -177,10 +175,9 @@ public record PhaseExamples(
     }
 
     private String legend() {
-        if (phase.signals().contains(TrainingSignal.REWARDS) || model.media().isPresent()) {
-            return "prompt only";
-        }
-        return phase.objective().trainsWriter() ? "trained tokens in [[ ]]" : "scored tokens in [[ ]]";
+        return phase.signals().contains(TrainingSignal.REWARDS)
+                ? PROMPT_ONLY
+                : RunRules.of(model).legend(phase);
     }
 
     /** Returns one JSON object for each sequence of the first examples, of at most one epoch. */

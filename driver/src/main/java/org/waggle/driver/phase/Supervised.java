@@ -20,11 +20,10 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.episode.ExpertTask;
-import org.waggle.executor.gradient.DemonstrationWorker;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.policy.ModelSpec;
 
 /** Supervised training on the task's demonstrations. */
 @Doc("Supervised fine-tuning (SFT) on the task's completions.")
@@ -69,8 +68,8 @@ public record Supervised(
     }
 
     @Override
-    public ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape) {
-        return new DemonstrationWorker(task, seed, shape);
+    public ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model) {
+        return RunRules.of(model).demonstrations(task, seed);
     }
 
     /** A phase with its own task trains on that task's conversations as they are. */

@@ -11,7 +11,6 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Task;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.SampleStore;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.gradient.ItemMaker;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
@@ -27,7 +26,7 @@ public interface TextPhase extends Phase {
      *
      * @param seed the seed of the task's problems
      */
-    ItemMaker items(Guarded<Task> task, Seed seed, ModelShape shape);
+    ItemMaker items(Guarded<Task> task, Seed seed, ModelSpec model);
 
     /** Returns the task that a node's items are made from. */
     default Guarded<Task> examples(RunContext context, int node) {
@@ -56,7 +55,7 @@ public interface TextPhase extends Phase {
                 node -> items(
                         examples(context, node),
                         context.seed(node),
-                        context.specs().get(node).shape()));
+                        context.specs().get(node)));
     }
 
     @Override
@@ -66,15 +65,9 @@ public interface TextPhase extends Phase {
 
     @Override
     default List<ExampleSequence> example(ModelSpec model, Guarded<Task> task, Seed seed, long index, Problem problem) {
-        TrainingItem item = items(task, seed, model.shape())
-                .item(TokenizerCache.prompts(model), new GroupId(1, 0, (int) index), index);
-        if (model.media().isPresent()) {
-            return List.of(ExampleSequence.prompt(item.sequences().get(0).promptTokens()));
-        }
-        List<ExampleSequence> sequences = ExampleSequence.of(item, this);
-        return model.shape().isEncoder()
-                ? sequences.stream().map(ExampleSequence::scoredAtStart).toList()
-                : sequences;
+        TrainingItem item =
+                items(task, seed, model).item(TokenizerCache.prompts(model), new GroupId(1, 0, (int) index), index);
+        return RunRules.of(model).example(item, this);
     }
 
     /** Checks the ranges of keys that these phases have. */

@@ -119,7 +119,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
 
     /** Checks that the sequences come from the model's tokenizer and fit its context length. */
     private static void requireFits(Dataset<Row> kept, ModelSpec model) {
-        int positions = model.shape().maxPositions();
+        int positions = model.text().maxPositions();
         long longer = kept.where(
                         size(col("prompt_tokens")).plus(size(col(TOKENS))).gt(positions))
                 .count();
@@ -139,7 +139,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
     private static void requireTokenizer(String run, Row longest, ModelSpec model) {
         int[] tokens = RecordedRow.integers(longest, TOKENS);
         boolean isKnown = Arrays.stream(tokens)
-                .allMatch(token -> token >= 0 && token < model.shape().vocabulary());
+                .allMatch(token -> token >= 0 && token < model.text().vocabulary());
         String text = longest.getString(0);
         if (!isKnown
                 || !TokenizerCache.prompts(model).tokenizer().decode(tokens).startsWith(text)) {

@@ -41,7 +41,6 @@ import org.waggle.driver.store.RolloutTable;
 import org.waggle.executor.model.LoraSelection;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.SavedSettings;
-import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.DataFormat;
@@ -138,11 +137,9 @@ public final class RunResolutionContext implements ResolutionContext {
             return new Checkpoint(
                     model.shape().layout().size(),
                     ChatTemplate.of(model.files()).isPresent(),
-                    model.shape().hidden(),
+                    model.modality().valueInputs(),
                     model.adapter() instanceof AdapterRecipe.Lora,
-                    model.media()
-                            .map(MediaShape::usualSteps)
-                            .orElse(model.shape().maxPositions() / 2),
+                    model.modality().samplingDefaults().maxTokens(),
                     selection -> new LoraSelection(model.shape(), selection).targets(this::hint));
         });
     }

@@ -16,6 +16,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.MediaCheck;
 import org.waggle.driver.phase.PhasePlugin;
+import org.waggle.driver.phase.RunRules;
 import org.waggle.executor.BuiltinPlugin;
 import org.waggle.executor.inference.ComponentModels;
 import org.waggle.executor.policy.ModelSpec;
@@ -50,14 +51,12 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
         if (!objection.isEmpty()) {
             throw RunException.input("Invalid %s: %s", samplerName, objection);
         }
-        model.media().ifPresent(media -> media.validate(read.settings()));
+        model.modality().validate(read.settings());
         if (reward.isEmpty() && read.usesRewards()) {
             throw RunException.input("Missing value: %s (the sampler needs one)", rewardName);
         }
-        if (!reward.isEmpty() && !read.usesRewards() && model.media().isEmpty()) {
-            throw RunException.input(
-                    "Invalid %s: the sampler calls no reward (remove it, or choose a sampler such as best-of-n)",
-                    rewardName);
+        if (!reward.isEmpty()) {
+            RunRules.of(model).requireRewardUse(read, rewardName);
         }
         Optional<RewardRecipe> rewards = Optional.of(reward)
                 .filter(spec -> !spec.isEmpty())

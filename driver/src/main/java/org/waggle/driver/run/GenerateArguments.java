@@ -2,9 +2,9 @@ package org.waggle.driver.run;
 
 import java.util.stream.Stream;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.progress.Shell;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -12,16 +12,13 @@ import org.waggle.executor.policy.ModelSpec;
 record GenerateArguments(Recipe recipe, RunFolder folder) {
     /** Returns them as shell text; empty for a model that does not generate. */
     String of(ModelSpec model, String prompt) {
-        return model.shape().hasLmHead() ? Shell.line(words(model, prompt)) : "";
+        return model.isClassifier() ? "" : Shell.line(words(model, prompt));
     }
 
     private Stream<String> words(ModelSpec model, String prompt) {
         if (recipe.hasEnvironment()) {
             return Stream.of("--environment", Storage.shown(folder.root()), "--chat", prompt);
         }
-        if (model.media().isPresent()) {
-            return Stream.of("--out", "images", prompt);
-        }
-        return model.prompts() instanceof PromptRecipe.Chat ? Stream.of("--chat", prompt) : Stream.of(prompt);
+        return RunRules.of(model).generateArguments(model.prompts(), prompt);
     }
 }

@@ -24,10 +24,10 @@ import org.waggle.driver.stage.Measurement;
 import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.stage.ValidationStage;
 import org.waggle.driver.state.Policies;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.StoredWeights;
 import org.waggle.executor.policy.InitialWeights;
+import org.waggle.executor.policy.Modality;
 
 /**
  * The validation loss of a model outside training.
@@ -39,11 +39,11 @@ import org.waggle.executor.policy.InitialWeights;
 public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> data) {
     /** Returns the loss of the last phase that has one and can be computed from the model's heads. */
     public static Optional<ModelLoss> of(Recipe recipe, Model model) {
-        ModelShape shape = model.spec().shape();
+        Modality heads = model.spec().modality();
         return validated(recipe)
                 .filter(phase -> phase.objective().trainsWriter()
-                        ? shape.hasLmHead() || model.spec().media().isPresent()
-                        : shape.values() >= phase.objective().values())
+                        ? !heads.isClassifier()
+                        : heads.values() >= phase.objective().values())
                 .reduce((earlier, later) -> later)
                 .map(phase -> new ModelLoss(phase.name(), Optional.empty(), Optional.empty()));
     }

@@ -22,6 +22,7 @@ import org.waggle.driver.memory.MemoryCheck;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.phase.EnvironmentCheck;
+import org.waggle.driver.phase.RunRules;
 import org.waggle.driver.plan.Lengths;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.OnExecutor;
@@ -30,8 +31,6 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.Models;
 import org.waggle.executor.model.RewardModels;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DerivedTask;
-import org.waggle.executor.task.Query;
 
 /**
  * Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind.
@@ -86,7 +85,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
             Recipe opened = RunData.opened(spark, recipe, folder, told -> {});
             checkEnvironment(storage, opened);
             ReferenceCheck.prepare(opened, storage, folder);
-            checkLaterMedia(storage);
+            checkLaterData(storage);
             RowCounts.of(spark, recipe, folder, Lengths.NONE);
             return true;
         } catch (RuntimeException e) {
@@ -95,14 +94,12 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         }
     }
 
-    /** A phase reads its own data when it begins, which is too late to find a corrupt image. */
-    private void checkLaterMedia(Storage storage) {
+    /** The first phase needs no such check, since it reads its data before step 1. */
+    private void checkLaterData(Storage storage) {
         for (Recipe part : recipe.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
-            part.phases().stream()
-                    .filter(phase -> model.media().isPresent()
-                            && !phase.name().equals(recipe.phases().get(0).name()))
-                    .filter(phase -> phase.hasOwnTask() && !(DerivedTask.source(phase.task()) instanceof Query))
+            RunRules.of(model).validatedEarly(part).stream()
+                    .filter(phase -> !phase.name().equals(recipe.phases().get(0).name()))
                     .forEach(phase -> {
                         try (TemporaryData data = new TemporaryData(spark)) {
                             Datasets.opened(

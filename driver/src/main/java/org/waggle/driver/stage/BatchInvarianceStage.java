@@ -7,13 +7,8 @@ import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.BatchInvarianceCheck;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.ModelShape;
-import org.waggle.executor.policy.DummyModel;
-import org.waggle.executor.policy.MediaShape;
-import org.waggle.executor.policy.OpenPolicy;
-import org.waggle.executor.policy.WeightPieces;
+import org.waggle.executor.policy.Modality;
 
 /**
  * Tests whether sampling is batch-invariant. It decodes a few tokens with a shallow model as wide as the trained one,
@@ -23,8 +18,8 @@ public final class BatchInvarianceStage {
     private BatchInvarianceStage() {}
 
     /** Returns a warning if sampling is not batch-invariant on this machine, or else an empty string. */
-    public static String here(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
-        return told(tried(shape, adapter, engine), engine);
+    public static String here(Modality model, AdapterRecipe adapter, EngineRecipe engine) {
+        return told(tried(model, adapter, engine), engine);
     }
 
     /**
@@ -32,12 +27,12 @@ public final class BatchInvarianceStage {
      */
     public static String onExecutor(RunContext context) {
         context.describe("sampling self-test");
-        ModelShape shape = context.specs().get(0).shape();
+        Modality model = context.specs().get(0).modality();
         AdapterRecipe adapter = context.specs().get(0).adapter();
         EngineRecipe engine = context.engine();
         int first = context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(shape, adapter, engine))
+                .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(model, adapter, engine))
                 .first();
         return told(first, engine);
     }
@@ -46,20 +41,11 @@ public final class BatchInvarianceStage {
      * Returns the smallest tested batch size that changes a sequence's log-probabilities, or 0 if none does or the
      * model generates no text.
      */
-    private static int tried(ModelShape shape, AdapterRecipe adapter, EngineRecipe engine) {
-        if (shape.isEncoder() || shape instanceof MediaShape) {
-            return 0;
-        }
-        DummyModel model = DummyModel.of(shape.probe());
+    private static int tried(Modality model, AdapterRecipe adapter, EngineRecipe engine) {
         DecodingPrecision type = engine.decodingWeights();
         ComputeSettings settings = ComputeSettings.of(engine, OptionalInt.empty())
                 .with(adapter instanceof AdapterRecipe.Lora ? type.forLora() : type);
-        WeightPieces weights = new WeightPieces(model.weights(), model.spec().parameters(), engine.precision());
-        try (OpenPolicy policy = OpenPolicy.of(model.spec(), settings, weights)) {
-            return new BatchInvarianceCheck(policy.policy(), policy.tokenizer())
-                    .firstDifference()
-                    .orElse(0);
-        }
+        return model.firstBatchDifference(settings);
     }
 
     static String told(int first, EngineRecipe engine) {

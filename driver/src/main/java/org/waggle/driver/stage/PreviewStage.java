@@ -19,7 +19,6 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.driver.state.Policies;
 import org.waggle.executor.guard.Guarded;
-import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.rollout.ContextLengthCheck;
@@ -29,8 +28,7 @@ import org.waggle.executor.sampler.PlainSampler;
 
 /** Completes the first held-out prompts greedily, for the report. It calls no reward, so it can't affect training. */
 public final class PreviewStage {
-    private static final int PROMPTS = 4;
-    private static final int OUTPUTS = 10;
+
     private static final int MAX_TOKENS = 128;
 
     /** Limit on the second copy of the weights, in a run whose memory plan includes no generation. */
@@ -70,9 +68,8 @@ public final class PreviewStage {
                 .toList();
     }
 
-    /** Images are compared at a glance, so more of them fit. */
     private int prompts() {
-        return model.media().isPresent() ? OUTPUTS : PROMPTS;
+        return model.modality().samplingDefaults().previews();
     }
 
     private Optional<SamplingSettings> settings() {
@@ -85,12 +82,11 @@ public final class PreviewStage {
                 model.shape().decodingMemory(context.engine().precision()).reorderedWeights();
         boolean canDecode = new AuxiliaryGeneration(recipe).evaluatesOnExecutors()
                 && (own.isPresent() || copyBytes <= UNPLANNED_BYTES);
-        if (!model.shape().hasLmHead() || !(canDecode || new HeldOutSampling(context).usesServers())) {
+        if (model.isClassifier() || !(canDecode || new HeldOutSampling(context).usesServers())) {
             return Optional.empty();
         }
         int tokens = own.map(SamplingSettings::maxTokens)
-                .or(() -> model.media().map(MediaShape::usualSteps))
-                .orElse(Math.max(1, model.shape().maxPositions() / 4));
+                .orElse(model.modality().samplingDefaults().previewTokens());
         return Optional.of(new SamplingSettings(
                 0,
                 0,

@@ -90,7 +90,7 @@ public final class PublishStage {
         return first.filter(problem -> !problem.prompt().isEmpty())
                 .map(TokenizerCache.prompts(spec)::tokens)
                 .orElseGet(() -> IntStream.range(
-                                0, Math.min(FIXED_PROBE_TOKENS, spec.shape().vocabulary()))
+                                0, Math.min(FIXED_PROBE_TOKENS, spec.text().vocabulary()))
                         .toArray());
     }
 

@@ -36,7 +36,7 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
         } catch (BadRow | RunException e) {
             return Result.none(String.valueOf(e.getMessage()));
         }
-        int most = policy.spec().shape().maxPositions();
+        int most = policy.spec().text().maxPositions();
         if (sequence.promptTokens().length == 0 || sequence.totalLength() > most) {
             return Result.none("%d + %d tokens (must be at least 1 and at most %d in total)"
                     .formatted(sequence.promptTokens().length, sequence.tokens().length, most));

@@ -81,7 +81,7 @@ record Requests(
                     needs, prompts.settings(row.values()), row.values(), row.typed(), problem);
         }
         Request request = new Request(problem, tokens, 0, draws.samples(), seed, 0);
-        int room = policy.spec().shape().maxPositions() - limit.maxTokens(request);
+        int room = policy.spec().text().maxPositions() - limit.maxTokens(request);
         if (tokens.length == 0 || tokens.length > room) {
             throw new BadRow("%d tokens (must be 1 to %d)", tokens.length, room);
         }

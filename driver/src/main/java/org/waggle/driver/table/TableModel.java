@@ -132,7 +132,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
 
     /** Returns the model's context length in tokens. */
     public int contextLength() {
-        return model.spec().shape().maxPositions();
+        return model.spec().text().maxPositions();
     }
 
     /** Returns the default limit on all turns and observations of an episode together. */

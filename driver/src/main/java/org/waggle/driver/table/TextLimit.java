@@ -14,7 +14,7 @@ final class TextLimit {
     private TextLimit() {}
 
     static void require(OpenPolicy policy, Problem problem, String completion) throws BadRow {
-        int context = policy.spec().shape().maxPositions();
+        int context = policy.spec().text().maxPositions();
         long length =
                 (long) Math.max(problem.prompt().length(), problem.chat().json().length()) + completion.length();
         if (length > Math.max(MIN_CHARACTERS, CHARACTERS_PER_TOKEN * context)) {

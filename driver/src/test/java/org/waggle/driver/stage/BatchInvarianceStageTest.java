@@ -11,6 +11,7 @@ import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
 import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.policy.DummyModel;
 
 /** What a person is told of sampling. */
 class BatchInvarianceStageTest {
@@ -38,7 +39,8 @@ class BatchInvarianceStageTest {
 
     @Test
     void nothingIsToldWhereCompanyDoesNotMatter() {
-        assertThat(BatchInvarianceStage.here(SHAPE, new AdapterRecipe.None(), engine(Precision.FLOAT32)))
+        assertThat(BatchInvarianceStage.here(
+                        DummyModel.of(SHAPE).spec().modality(), new AdapterRecipe.None(), engine(Precision.FLOAT32)))
                 .isEmpty();
         assertThat(BatchInvarianceStage.told(0, engine(Precision.BFLOAT16))).isEmpty();
     }

@@ -64,7 +64,7 @@ public final class BatchInvarianceCheck {
     }
 
     private int[] prompt(int sequence) {
-        int vocabulary = policy.shape().vocabulary();
+        int vocabulary = policy.shape().asText().vocabulary();
         return IntStream.range(0, 4 + sequence)
                 .map(place -> (31 * sequence + 7 * place) % vocabulary)
                 .toArray();

@@ -44,7 +44,7 @@ public record DecoderShape(
         boolean hasLmHead,
         int values,
         boolean valueBias)
-        implements ModelShape {
+        implements TextShape {
     private static final int LARGEST = 1 << 24;
     private static final int MOST_LAYERS = 1 << 12;
     private static final int MOST_VALUES = 1 << 12;

@@ -81,7 +81,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
 
     private Lane lane(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form) {
         List<int[]> prompts = IntStream.rangeClosed(0, (sequences - 1) / SHARERS)
-                .mapToObj(prompt -> prompt(prompt, policy.shape().vocabulary()))
+                .mapToObj(prompt -> prompt(prompt, policy.shape().asText().vocabulary()))
                 .toList();
         CachedDecoding session = CachedDecoding.open(policy, tokenizer, form, sequences, promptTokens + tokens);
         return new Lane(session, session.prefill(prompts).precomputed());

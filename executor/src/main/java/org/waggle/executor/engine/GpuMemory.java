@@ -22,6 +22,7 @@ public final class GpuMemory {
     private final ModelShape shape;
     private final Precision precision;
     private final Layers layers;
+    private final Widths widths;
     private final DecodingMemory cache;
 
     /**
@@ -46,10 +47,24 @@ public final class GpuMemory {
             long keyWidth,
             boolean capsLogits) {}
 
-    GpuMemory(ModelShape shape, Precision precision, Layers layers) {
+    /** The sizes of the tensors outside the layers; see {@link TextShape}. */
+    private record Widths(int hidden, int vocabulary, int values, boolean hasLmHead) {
+        static final Widths NONE = new Widths(0, 0, 0, false);
+    }
+
+    GpuMemory(TextShape shape, Precision precision, Layers layers) {
+        this(
+                shape,
+                precision,
+                layers,
+                new Widths(shape.hidden(), shape.vocabulary(), shape.values(), shape.hasLmHead()));
+    }
+
+    private GpuMemory(ModelShape shape, Precision precision, Layers layers, Widths widths) {
         this.shape = shape;
         this.precision = precision;
         this.layers = layers;
+        this.widths = widths;
         this.cache = shape.decodingMemory(precision);
     }
 
@@ -60,7 +75,7 @@ public final class GpuMemory {
 
     /** Returns an estimate, not a bound, for a model that keeps so many bytes per token for its backward pass. */
     public static GpuMemory linear(ModelShape shape, Precision precision, long bytesPerToken) {
-        return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false));
+        return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false), Widths.NONE);
     }
 
     /**
@@ -84,9 +99,9 @@ public final class GpuMemory {
             case RECOMPUTED -> layers.count() * stream();
         };
         // The final norm's input and output, the scored rows, their gradients, and temporaries.
-        long outer = 8 * stream() + INDICES + 4 * FLOAT * shape.values();
+        long outer = 8 * stream() + INDICES + 4 * FLOAT * widths.values();
         long layer = tokens * (layers.working() + attention(Math.min(tokens, BLOCK_QUERIES))) + layers.weights();
-        long head = shape.hasLmHead() ? Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens)) : 0;
+        long head = widths.hasLmHead() ? Math.max(head(Math.min(tokens, headChunkTokens)), gradientNorms(tokens)) : 0;
         return tokens * (saved + outer) + Math.max(layer, head + tokens * layers.inference());
     }
 
@@ -110,7 +125,7 @@ public final class GpuMemory {
                         * (perToken + attention(128) + 2 * cache.bytesPerToken())
                 + 2 * rows * cache.bytesPerSlot();
         // Sampling with top-p sorts the logits, which takes int64 indices and a workspace.
-        long step = rows * (perToken + 14 * FLOAT * shape.vocabulary());
+        long step = rows * (perToken + 14 * FLOAT * widths.vocabulary());
         // One layer of the cache is copied when it grows, or as float32 under a soft cap; several when slots move.
         long layer = rows * Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
@@ -122,7 +137,7 @@ public final class GpuMemory {
     }
 
     private long stream() {
-        return FLOAT * shape.hidden();
+        return FLOAT * widths.hidden();
     }
 
     /** Per key: a block's scores, weights, their gradient and masks; copies and gradients of keys and values. */
@@ -133,11 +148,11 @@ public final class GpuMemory {
     /** Two chunks' products, three float32 temporaries (six with a soft cap), and the weight's gradient. */
     private long head(long chunk) {
         long perLogit = 2L * precision.bytes() + FLOAT * (layers.capsLogits() ? 6 : 3);
-        return shape.vocabulary() * (chunk * perLogit + (long) shape.hidden() * precision.bytes());
+        return widths.vocabulary() * (chunk * perLogit + (long) widths.hidden() * precision.bytes());
     }
 
     /** The temporaries of {@code blockwise_gradient_norm}. */
     private long gradientNorms(long tokens) {
-        return 6 * FLOAT * Math.min(TEMPORARY_VALUES, shape.vocabulary() * Math.max(tokens, shape.hidden()));
+        return 6 * FLOAT * Math.min(TEMPORARY_VALUES, widths.vocabulary() * Math.max(tokens, widths.hidden()));
     }
 }

@@ -13,7 +13,7 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.failure.RunException;
 
 /**
- * Converts between a {@link ModelShape} and the {@code config.json} of Hugging Face transformers 4 or 5. Unsupported
+ * Converts between a {@link TextShape} and the {@code config.json} of Hugging Face transformers 4 or 5. Unsupported
  * settings are rejected by name rather than computed incorrectly.
  */
 public final class ModelConfig {
@@ -28,7 +28,7 @@ public final class ModelConfig {
      * @param where the file's path, for messages
      * @throws org.waggle.common.failure.RunException if a key is missing, invalid or unsupported
      */
-    public static ModelShape read(String json, String where) {
+    public static TextShape read(String json, String where) {
         try {
             return shape(new ConfigNode(JSON.readTree(json), where));
         } catch (JsonProcessingException e) {
@@ -94,11 +94,11 @@ public final class ModelConfig {
         }
     }
 
-    private static ModelShape shape(ConfigNode config) {
+    private static TextShape shape(ConfigNode config) {
         Architecture architecture = Architectures.of(config);
         QuantizationConfig.requireSupported(config);
         ModelDefinition model = architecture.read(config);
-        ModelShape shape = model instanceof Network network ? NetworkShape.of(network) : (ModelShape) model;
+        TextShape shape = model instanceof Network network ? NetworkShape.of(network) : (TextShape) model;
         // Transformers honors these two keys in every architecture.
         config.require("per_layer_config", "{}");
         if (shape.hasLmHead()) {

@@ -1,56 +1,22 @@
 package org.waggle.executor.engine;
 
-import java.util.Optional;
-import org.waggle.common.architecture.ModelDefinition;
+import java.io.Serializable;
+import java.util.List;
 import org.waggle.common.data.Precision;
 
 /**
  * A model's architecture and sizes, without weights. Sent to executors, and used to plan a run before libtorch is
  * loaded. Implementations are immutable and compared by value.
  */
-public interface ModelShape extends ModelDefinition {
-    /** Returns the number of token ids. */
-    int vocabulary();
-
-    /** Returns the width of the hidden states that the heads read. */
-    int hidden();
-
-    /** Returns the context length in tokens. */
-    int maxPositions();
-
-    /** Returns whether the model can generate; a classifier cannot. */
-    boolean hasLmHead();
-
-    /** Returns whether the LM head shares the weights of the embeddings. */
-    boolean tiedEmbeddings();
-
-    /** Returns the name of the embeddings if they serve as the LM head. */
-    default Optional<String> tiedHead() {
-        return hasLmHead() && tiedEmbeddings() ? Optional.of(ParameterLayout.EMBEDDINGS) : Optional.empty();
-    }
-
-    /** Returns whether attention is bidirectional. Such a model classifies whole sequences, and shares no prompts. */
-    default boolean isEncoder() {
-        return false;
-    }
-
-    /** Returns the number of outputs of the value or classification head; 0 without one. */
-    int values();
-
-    /** Returns this model with a value head of so many outputs, keeping any LM head. */
-    ModelShape withValues(int outputs);
-
-    /** Returns this model with a bias in its value head. */
-    ModelShape withValueBias();
-
-    /** Returns this model with a classification head in place of its LM head. */
-    ModelShape asClassifier(int outputs);
-
-    /** Returns a small language model with the same kernels and width, for {@link BatchInvarianceCheck}. */
-    ModelShape probe();
+public interface ModelShape extends Serializable {
 
     /** Returns the layout of the flat weight vector, which is the same in every process. */
     ParameterLayout layout();
+
+    /** Returns PEFT's names of the output layers, which the layout omits if their weights are tied. */
+    default List<String> headModules() {
+        return List.of();
+    }
 
     /** Estimates the memory of a forward and backward pass on a CPU. */
     ActivationMemory activationMemory(Precision precision);
@@ -84,4 +50,11 @@ public interface ModelShape extends ModelDefinition {
     default Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
         return open(settings, source.values(0, layout().size(), settings.precision()));
     }
+
+    /**
+     * Returns this shape for a feature that needs a vocabulary, such as a judge or an episode.
+     *
+     * @throws org.waggle.common.failure.RunException if the model has none
+     */
+    TextShape asText();
 }

@@ -6,7 +6,7 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 
-/** Shrinks a network for {@link ModelShape#probe}: a small vocabulary, and layers up to the first with attention. */
+/** Shrinks a network for {@link TextShape#probe}: a small vocabulary, and layers up to the first with attention. */
 final class NetworkProbe {
     private static final int MOST_VOCABULARY = 8_192;
     private static final int LEAST_POSITIONS = 64;

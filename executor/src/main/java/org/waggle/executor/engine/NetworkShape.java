@@ -22,7 +22,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  * @param values outputs of the value or classification head; 0 without one
  * @param valueBias whether a decoder's value head has a bias
  */
-public record NetworkShape(Network network, boolean hasLmHead, int values, boolean valueBias) implements ModelShape {
+public record NetworkShape(Network network, boolean hasLmHead, int values, boolean valueBias) implements TextShape {
     private static final int MOST_VALUES = 1 << 12;
 
     /** Validates every range. */

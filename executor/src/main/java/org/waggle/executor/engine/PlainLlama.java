@@ -12,11 +12,11 @@ public record PlainLlama(RandomLlama recipe, int vocabulary) {
     private static final double NORM_EPSILON = 1e-5;
 
     /** The shape of SmolLM2-135M, for benchmarks without a download. */
-    public static final ModelShape SMOL_LM2 =
+    public static final TextShape SMOL_LM2 =
             new DecoderShape(49_152, 576, 1_536, 30, 9, 3, 64, 8_192, 100_000, NORM_EPSILON, true);
 
     /** Returns the language model's shape. */
-    public ModelShape shape() {
+    public TextShape shape() {
         return decoder();
     }
 

@@ -1,9 +1,7 @@
 package org.waggle.executor.engine;
 
-import java.util.Optional;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.spi.Generator;
 
 /**
  * A model with its weights in native memory: the engine's interface to sampling, training and export. Opened by
@@ -32,15 +30,6 @@ public interface Policy extends AutoCloseable {
      * @throws IllegalArgumentException if this policy has no session of that type
      */
     <S> S session(SessionSpec<S> spec);
-
-    /**
-     * Returns the generator of a policy that does not decode token by token; empty for a language model.
-     *
-     * @param slots sequences generated at once
-     */
-    default Optional<Generator> generator(int slots) {
-        return Optional.empty();
-    }
 
     /**
      * Scores tokens without gradients. The result is bitwise equal to that of {@link GradientAccumulator#add} on the

@@ -18,7 +18,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 /** A policy's base, value head and adapter, as the scripts take them: its weights, and the extras of operands.py. */
 final class PolicyTensors implements AutoCloseable {
 
-    private final ModelShape shape;
+    private final TextShape shape;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -27,7 +27,7 @@ final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(ModelShape shape, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(TextShape shape, ComputeSettings settings, BaseWeights base) {
         this.shape = shape;
         this.layout = shape.layout();
         this.settings = settings;
@@ -36,14 +36,14 @@ final class PolicyTensors implements AutoCloseable {
     }
 
     /** See {@link ModelShape#open}. */
-    static PolicyTensors flat(ModelShape shape, ComputeSettings settings, WeightSource source) {
+    static PolicyTensors flat(TextShape shape, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
         return new PolicyTensors(shape, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
     /** See {@link ModelShape#openFrozen}. */
-    static PolicyTensors frozen(ModelShape shape, ComputeSettings settings, FrozenSource source, boolean forLora) {
+    static PolicyTensors frozen(TextShape shape, ComputeSettings settings, FrozenSource source, boolean forLora) {
         ParameterLayout layout = shape.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =

@@ -13,7 +13,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  * Describes what the engine passes to its scripts, as maps, lists and arrays, so that PyTorch can replay the calls
  * without weights. The keys are the arguments' names in api.py and network_api.py.
  */
-public record ScriptArguments(ModelShape shape, ComputeSettings settings) {
+public record ScriptArguments(TextShape shape, ComputeSettings settings) {
     /** Returns the model's settings and the shapes of its weights; on the general path, also its script. */
     public Map<String, Object> model() {
         if (shape instanceof NetworkShape general) {

@@ -17,13 +17,13 @@ public record SequenceCost(int shared, int own, RowPadding padding) {
     }
 
     /** Returns the cost for a model on the device of the settings. */
-    public static SequenceCost of(TrainingSequence sequence, ModelShape shape, ComputeSettings settings) {
+    public static SequenceCost of(TrainingSequence sequence, TextShape shape, ComputeSettings settings) {
         SequenceCost cost = settings.gpu().isPresent() ? onGpu(sequence, shape) : causal(sequence);
         return shape.isEncoder() ? new SequenceCost(0, cost.shared + cost.own, cost.padding) : cost;
     }
 
     /** Every scored token counts, since the heads keep a row for each. A value head also scores the sequence's end. */
-    private static SequenceCost onGpu(TrainingSequence sequence, ModelShape shape) {
+    private static SequenceCost onGpu(TrainingSequence sequence, TextShape shape) {
         int scored = sequence.tokens().length + (shape.values() > 0 ? 1 : 0);
         return new SequenceCost(sequence.promptTokens().length, scored, shape.gpuPadding());
     }

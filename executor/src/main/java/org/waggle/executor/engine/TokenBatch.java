@@ -74,7 +74,7 @@ public final class TokenBatch {
     }
 
     /**
-     * Returns this batch, for which a decoder appends its {@link ModelShape#hidden} final hidden states to
+     * Returns this batch, for which a decoder appends its {@link TextShape#hidden} final hidden states to
      * {@link TokenScores#values}, and backpropagates their derivatives.
      */
     public TokenBatch withHiddenStates() {

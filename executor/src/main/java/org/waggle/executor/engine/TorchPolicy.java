@@ -75,6 +75,9 @@ abstract class TorchPolicy implements Policy {
     abstract Backward backward(FlatVector gradient, PtNDManager owner);
 
     @Override
+    public abstract TextShape shape();
+
+    @Override
     public ParameterLayout layout() {
         return tensors.layout();
     }

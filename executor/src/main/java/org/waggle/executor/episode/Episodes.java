@@ -45,7 +45,7 @@ public record Episodes(
 
     @Override
     public int longestPrompt(ModelSpec model, List<Sampler.Request> requests) {
-        return limits.longestPrompt(model.shape().maxPositions(), settings.maxTokens());
+        return limits.longestPrompt(model.text().maxPositions(), settings.maxTokens());
     }
 
     @Override

@@ -71,7 +71,7 @@ public record GradientWorker(
         WeightedSums predictions = new WeightedSums();
         for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cut(items)) {
             MicroBatch batch = objective.component().readsHiddenStates()
-                    ? MicroBatch.withHiddenStates(micro, policy.shape())
+                    ? MicroBatch.withHiddenStates(micro, policy.shape().asText())
                     : new MicroBatch(micro, objective.component().values());
             TokenBatch tokens = batch.tokens();
             TokenScores compared = reference == null || !objective.component().usesReference()

@@ -9,7 +9,7 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.engine.TokenDerivatives;
 import org.waggle.executor.engine.TokenScores;
@@ -43,7 +43,7 @@ final class MicroBatch {
     }
 
     /** Returns a micro-batch whose values are all those of a decoder, followed by its final hidden state. */
-    static MicroBatch withHiddenStates(List<TrainingItem> items, ModelShape model) {
+    static MicroBatch withHiddenStates(List<TrainingItem> items, TextShape model) {
         return new MicroBatch(items, model.values() + model.hidden(), true);
     }
 

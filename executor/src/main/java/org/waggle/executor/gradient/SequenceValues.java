@@ -15,12 +15,18 @@ import org.waggle.executor.engine.Policy;
 public record SequenceValues(int microBatchTokens) {
     /** Returns the values before each token and after the last, [sequences][values][tokens + 1]. */
     public float[][][] of(Policy judge, List<TrainingSequence> sequences) {
-        return of(judge, sequences, micro -> new MicroBatch(micro, judge.shape().values()));
+        return of(
+                judge,
+                sequences,
+                micro -> new MicroBatch(micro, judge.shape().asText().values()));
     }
 
     /** Returns a decoder's values followed by its final hidden states, [sequences][values + hidden][tokens + 1]. */
     public float[][][] withHiddenStates(Policy judge, List<TrainingSequence> sequences) {
-        return of(judge, sequences, micro -> MicroBatch.withHiddenStates(micro, judge.shape()));
+        return of(
+                judge,
+                sequences,
+                micro -> MicroBatch.withHiddenStates(micro, judge.shape().asText()));
     }
 
     private float[][][] of(

@@ -44,7 +44,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
 
     /** Returns the default limit on all turns and observations of an episode together. */
     public static int defaultMaxTokens(ModelSpec model) {
-        return Math.min(MAX_TOKENS, model.shape().maxPositions() / 2);
+        return Math.min(MAX_TOKENS, model.text().maxPositions() / 2);
     }
 
     /**
@@ -68,7 +68,7 @@ public record EpisodeRunner(Guarded<Environment> environment, EpisodeRecipe limi
      */
     public void validate(ModelSpec model, SamplingSettings settings) {
         requireChatTemplate(model);
-        int positions = model.shape().maxPositions();
+        int positions = model.text().maxPositions();
         Check.that(
                 settings.maxTokens() < positions,
                 "max-tokens",

@@ -70,7 +70,7 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
 
     /** Returns the context length minus the length of the longest prompt. */
     public int room(List<Problem> problems) {
-        return policy.spec().shape().maxPositions()
+        return policy.spec().text().maxPositions()
                 - problems.stream()
                         .mapToInt(problem -> policy.prompts().tokens(problem).length)
                         .max()
@@ -121,7 +121,7 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
 
     private int[] tokens(Problem problem, SamplingSettings settings) {
         int[] tokens = policy.prompts().tokens(problem);
-        int positions = policy.spec().shape().maxPositions();
+        int positions = policy.spec().text().maxPositions();
         Check.that(
                 settings.maxTokens() < positions,
                 "max-tokens",

@@ -71,16 +71,11 @@ public record InferenceModel(Model model, Precision precision, Map<String, Strin
     /**
      * Validates that the model has an LM head.
      *
-     * @throws RunException for a classifier
+     * @throws RunException for a classifier or a media model
      */
     public void requireLanguageModel() {
         spec().requireDecoder();
-        if (spec().media().isPresent()) {
-            throw RunException.input(
-                    "Cannot use this model for text: it generates %s (use waggle generate --out DIR)",
-                    spec().mediaType());
-        }
-        if (!spec().shape().hasLmHead()) {
+        if (!spec().text().hasLmHead()) {
             throw RunException.input(
                     "Cannot generate with this model: it is a reward model with no LM head (score with:"
                             + " waggle reward '{type: model, model: …}')");

@@ -9,7 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.policy.ModelSpec;
@@ -78,7 +78,7 @@ public record JudgeModel(
     }
 
     private boolean hasHead(InferenceModel model) {
-        return model.spec().shape().hasLmHead() == (answer == Answer.WORDS);
+        return model.spec().isClassifier() == (answer == Answer.VALUES);
     }
 
     /**
@@ -87,13 +87,13 @@ public record JudgeModel(
      * @throws RunException if it has the other one
      */
     public void requireHead(ModelSpec spec) {
-        if (answer == Answer.VALUES && spec.shape().hasLmHead()) {
+        if (answer == Answer.VALUES && !spec.isClassifier()) {
             throw RunException.input(
                     "Cannot use %s as a reward model: it has no value head (train it in a reward-model phase"
                             + " or use a sequence classifier; for an LLM judge, set type: judge)",
                     source);
         }
-        if (answer == Answer.WORDS && !spec.shape().hasLmHead()) {
+        if (answer == Answer.WORDS && !spec.text().hasLmHead()) {
             throw RunException.input(
                     "Cannot use %s as an LLM judge: it is a classifier with no LM head (set type: model)", source);
         }
@@ -105,7 +105,7 @@ public record JudgeModel(
      * @param name the model's role and source, for the message
      * @throws RunException if one exceeds its context length
      */
-    public static void requireFits(List<TrainingSequence> sequences, String name, ModelShape shape) {
+    public static void requireFits(List<TrainingSequence> sequences, String name, TextShape shape) {
         for (TrainingSequence sequence : sequences) {
             if (sequence.totalLength() > shape.maxPositions()) {
                 throw RunException.input(

@@ -15,10 +15,9 @@ import java.util.stream.StreamSupport;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.hub.HubId;
-import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.policy.Modality;
 
 /**
  * PEFT's {@code adapter_config.json}.
@@ -94,9 +93,9 @@ public record AdapterConfig(JsonNode root, String path) {
     private static final String UNKNOWN = "off: this option is not implemented; " + MERGE;
 
     /** Returns a model's config and tokenizer files plus the {@code adapter_config.json} of an adapter on it. */
-    static Map<String, String> beside(Map<String, String> files, Lora lora, ModelSource base, ModelShape shape) {
+    static Map<String, String> beside(Map<String, String> files, Lora lora, ModelSource base, Modality modality) {
         Map<String, String> all = new TreeMap<>(files);
-        all.put(FILE, json(lora, base, shape));
+        all.put(FILE, json(lora, base, modality));
         return all;
     }
 
@@ -231,8 +230,8 @@ public record AdapterConfig(JsonNode root, String path) {
     }
 
     /** Names a hub base by id and commit, so that the adapter also opens on other machines. */
-    private static String json(Lora lora, ModelSource base, ModelShape shape) {
-        List<Parameter> parameters = shape.layout().parameters();
+    private static String json(Lora lora, ModelSource base, Modality modality) {
+        List<Parameter> parameters = modality.shape().layout().parameters();
         ObjectNode root = JSON.createObjectNode();
         root.put(BASE, base.hub().map(HubId::repository).orElseGet(() -> Storage.shown(base.path())));
         root.put("bias", "none");
@@ -244,7 +243,7 @@ public record AdapterConfig(JsonNode root, String path) {
         root.put("init_lora_weights", true);
         root.put("lora_alpha", lora.alpha());
         root.put("lora_dropout", 0.0);
-        if (!shape.hasLmHead()) {
+        if (modality.isClassifier()) {
             parameters.stream()
                     .filter(Parameter::isValueHead)
                     .map(parameter -> savedModule(parameter.module()))
@@ -255,8 +254,7 @@ public record AdapterConfig(JsonNode root, String path) {
         root.put("r", lora.rank());
         base.hub().ifPresent(id -> root.put("revision", id.revision()));
         lora.targets().forEach(root.putArray("target_modules")::add);
-        String task = shape.hasLmHead() ? "CAUSAL_LM" : "SEQ_CLS";
-        root.put("task_type", shape instanceof MediaShape ? null : task);
+        root.put("task_type", modality.peftTask());
         root.put("use_dora", false);
         root.put("use_rslora", false);
         return root.toPrettyString() + "\n";

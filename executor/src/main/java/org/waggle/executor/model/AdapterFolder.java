@@ -62,8 +62,12 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                                 .flatMap(module ->
                                         Stream.of(A, B).map(matrix -> AdapterLayout.PREFIX + module + matrix)));
         Lora lora = adapter.lora(targets, adapted(tensors));
-        OwnTokenizer tokenizer = new OwnTokenizer(folder, own(), base.spec().files()).within(shape.vocabulary());
-        ModelSpec spec = base.spec().with(lora, AdapterConfig.beside(tokenizer.files(), lora, place, shape));
+        OwnTokenizer tokenizer = new OwnTokenizer(folder, own(), base.spec().files()).within(shape);
+        ModelSpec spec = base.spec()
+                .with(
+                        lora,
+                        AdapterConfig.beside(
+                                tokenizer.files(), lora, place, base.spec().modality()));
         requireTargetsAlone(tensors, spec.trained());
         TokenizerCache.prompts(spec);
         Model model = new Model(
@@ -129,7 +133,7 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                     Map.of(ModelFolder.CONFIG, new ModelFolder(storage, folder).text(ModelFolder.CONFIG)));
         }
         ClassifierConfig config = ClassifierConfig.of(spec.files()).imported();
-        return spec.shape().isEncoder() ? config : config.withPadding(RewardModels.padding(spec));
+        return spec.isEncoder() ? config : config.withPadding(RewardModels.padding(spec));
     }
 
     /** Returns the base model's config and tokenizer files, overridden by the adapter's own tokenizer. */

@@ -10,10 +10,10 @@ import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.ClassifierConfig;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.NetworkShape;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 
@@ -22,7 +22,7 @@ final class ClassifierHead {
     private ClassifierHead() {}
 
     /** Returns the name of the matrix that computes a classifier's logits, [labels, hidden]. */
-    static String output(ModelShape shape) {
+    static String output(TextShape shape) {
         return shape instanceof NetworkShape encoder && encoder.network().head() instanceof Head.Classifier head
                 ? head.module() + ".weight"
                 : ParameterLayout.VALUES;
@@ -34,7 +34,7 @@ final class ClassifierHead {
      *
      * @param isNew tests a weight by name
      */
-    static ModelShape withPooler(ModelShape shape, Predicate<String> isNew) {
+    static TextShape withPooler(TextShape shape, Predicate<String> isNew) {
         if (!(shape instanceof NetworkShape encoder && encoder.network().head() instanceof Head.Classifier head)) {
             return shape;
         }
@@ -54,7 +54,7 @@ final class ClassifierHead {
     /** The same for the base of an adapter that may have a pooler of its own. The weights move with the layout. */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
-        ModelShape shape = withPooler(spec.shape(), isNew);
+        TextShape shape = withPooler(spec.text(), isNew);
         if (shape.equals(spec.shape()) || !(base.weights() instanceof StoredWeights stored)) {
             return base;
         }
@@ -63,14 +63,15 @@ final class ClassifierHead {
         StoredWeights moved = new StoredWeights(
                 stored.hadoop(), stored.file(), tensors.renamed(pretrained(shape, tensors)), stored.quantized());
         return new Model(
-                new ModelSpec(spec.name(), shape, spec.files(), spec.prompts(), spec.adapter(), spec.quantized()),
+                new ModelSpec(spec.name(), shape, spec.files(), spec.prompts(), spec.adapter())
+                        .withQuantized(spec.quantized()),
                 moved,
                 moved,
                 base.hints());
     }
 
     /** Returns the parameters that a classifier with a new output layer takes from a checkpoint. */
-    static List<Parameter> pretrained(ModelShape shape, StoredTensors tensors) {
+    static List<Parameter> pretrained(TextShape shape, StoredTensors tensors) {
         String layer = output(shape).replaceFirst("weight$", "");
         return shape.layout().parameters().stream()
                 .filter(parameter -> !parameter.name().startsWith(layer))
@@ -83,7 +84,7 @@ final class ClassifierHead {
      * configuration's {@code initializer_range}. Biases stay 0. Two layers of zeros would never get a gradient.
      */
     static Model seeded(Model model, Seed seed) {
-        if (!model.spec().shape().isEncoder() || !(model.weights() instanceof StoredWeights stored)) {
+        if (!model.spec().isEncoder() || !(model.weights() instanceof StoredWeights stored)) {
             return model;
         }
         Set<Long> offsets = stored.parameters().stream().map(Parameter::offset).collect(Collectors.toSet());

@@ -65,8 +65,7 @@ public record LoraSelection(ModelShape shape, String rule) {
         Stream<String> others = shape.layout().parameters().stream()
                 .filter(parameter -> parameter.shape().size() > 1 && !parameter.isLinear() && !parameter.isValueHead())
                 .map(Parameter::module);
-        // A tied head has no parameter of its own.
-        Stream.concat(others, shape.hasLmHead() ? Stream.of("lm_head") : Stream.empty())
+        Stream.concat(others, shape.headModules().stream())
                 .filter(selects)
                 .findFirst()
                 .ifPresent(module -> {

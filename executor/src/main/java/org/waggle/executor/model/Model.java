@@ -13,8 +13,8 @@ import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.PlainLlama;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.WeightSource;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.InitialWeights;
@@ -75,7 +75,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
     static Model random(String name, RandomLlama recipe, Seed runSeed, int values) {
         CharacterTokenizer tokenizer = new CharacterTokenizer(recipe.alphabet());
         PlainLlama llama = new PlainLlama(recipe, tokenizer.vocabulary());
-        ModelShape shape = values == 0 ? llama.shape() : llama.shape().asClassifier(values);
+        TextShape shape = values == 0 ? llama.shape() : llama.shape().asClassifier(values);
         RandomWeights weights =
                 new RandomWeights(shape, recipe.initStd(), runSeed.at("model").at(name));
         Map<String, String> files = new TreeMap<>(files(tokenizer, llama, shape));
@@ -122,7 +122,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
 
     /** This model with a new adapter, which is trained instead of its weights. */
     Model withAdapter(Lora lora, ModelSource source, Seed runSeed) {
-        ModelSpec adapted = spec.with(lora, AdapterConfig.beside(spec.files(), lora, source, spec.shape()));
+        ModelSpec adapted = spec.with(lora, AdapterConfig.beside(spec.files(), lora, source, spec.modality()));
         return new Model(
                 adapted,
                 new RandomAdapter(
@@ -132,7 +132,7 @@ public record Model(ModelSpec spec, InitialWeights weights, InitialWeights base,
                         .toList());
     }
 
-    private static Map<String, String> files(CharacterTokenizer tokenizer, PlainLlama llama, ModelShape shape) {
+    private static Map<String, String> files(CharacterTokenizer tokenizer, PlainLlama llama, TextShape shape) {
         int end = tokenizer.endOfSequence();
         int padding = tokenizer.padding();
         String config = llama.config(end, padding);

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -22,11 +21,12 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.QuantizationConfig;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.nf4.PackedTensor;
+import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
@@ -80,12 +80,13 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                 : ModelFormat.of(this)
                         .map(format -> format.open(this, name, Optional.empty()).with(prompts))
                         .orElseGet(() -> fullModel(name, prompts));
-        ModelShape shape = model.spec().shape();
-        if (shape.hasLmHead()) {
+        if (!model.spec().isClassifier()) {
             return model;
         }
         ClassifierConfig stored = ClassifierConfig.of(model.spec().files());
-        ClassifierConfig config = stored.hasLabels() ? stored : stored.withLabels(shape.values());
+        ClassifierConfig config = stored.hasLabels()
+                ? stored
+                : stored.withLabels(model.spec().text().values());
         // Earlier releases left the configuration untouched when they fine-tuned a published classifier.
         boolean isUnmarked = !config.isTrainedHere() && run().isPresent();
         return model.with(isUnmarked ? config.scoredAt(ScoredToken.END_OF_TURN) : config);
@@ -128,9 +129,9 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /** Where a classifier's configuration has no labels, the rows of its head give their number. */
-    private ModelShape shape() {
+    private TextShape shape() {
         String config = text(CONFIG);
-        ModelShape shape = ModelConfig.read(config, new Path(folder, CONFIG).toString());
+        TextShape shape = ModelConfig.read(config, new Path(folder, CONFIG).toString());
         if (isBaseEncoder(shape)) {
             return ClassifierHead.withPooler(shape, Predicate.not(tensors(shape)::has));
         }
@@ -146,7 +147,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     /** Whether the folder holds an encoder without a classification head. */
-    private boolean isBaseEncoder(ModelShape shape) {
+    private boolean isBaseEncoder(TextShape shape) {
         return shape.isEncoder()
                 && !ClassifierConfig.of(Map.of(CONFIG, text(CONFIG))).isClassifier();
     }
@@ -158,7 +159,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                             + " as org/name)",
                     folder, storage.exists(folder) ? "it has no " + CONFIG : "there is no such folder");
         }
-        ModelShape shape = shape();
+        TextShape shape = shape();
         StoredTensors tensors = tensors(shape);
         List<Parameter> parameters = isBaseEncoder(shape)
                 ? ClassifierHead.pretrained(shape, tensors)
@@ -175,7 +176,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
         return QuantizedModels.asStored(spec, stored, hints(tensors.unused(parameters)));
     }
 
-    private StoredTensors tensors(ModelShape shape) {
+    private StoredTensors tensors(TextShape shape) {
         try (WeightFiles files = WeightFiles.open(storage, new Path(folder, WeightFiles.MODEL))) {
             return StoredTensors.of(PackedTensor.names(files), shape);
         }
@@ -218,9 +219,11 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
      */
     Model judge(String name, PromptRecipe prompts, int values) {
         Model opened = model(name, prompts);
-        ModelShape shape = opened.spec().shape();
+        Modality modality = opened.spec().modality();
         ClassifierConfig config = ClassifierConfig.of(opened.spec().files());
-        if (!shape.hasLmHead() && shape.values() == values && !opened.spec().isBaseEncoder()) {
+        if (modality.isClassifier()
+                && modality.values() == values
+                && !opened.spec().isBaseEncoder()) {
             return opened;
         }
         if (opened.spec().adapter() instanceof Lora) {
@@ -229,7 +232,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
                             + " the adapter with waggle export)",
                     name, folder);
         }
-        ModelShape judge = shape.asClassifier(values);
+        TextShape judge = modality.asClassifier(values);
+        TextShape shape = opened.spec().text();
         StoredTensors tensors = tensors(shape);
         // Weights that no file holds start at 0.
         StoredWeights stored =
@@ -250,15 +254,11 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     /** Returns the files to save beside the trained weights. An adapter has its own configuration file. */
     public static Map<String, byte[]> small(ModelSpec spec) {
         Map<String, String> files = new TreeMap<>(spec.files());
-        if (spec.adapter() instanceof Lora && spec.media().isPresent()) {
-            files.keySet().retainAll(Set.of(AdapterConfig.FILE));
-        }
         if (spec.adapter() instanceof Lora) {
-            files.remove(GENERATION);
+            files.keySet()
+                    .removeIf(file ->
+                            !file.equals(AdapterConfig.FILE) && !spec.modality().savesWithAdapter(file));
             SavedSettings.quantizationFile(spec).ifPresent(text -> files.put(SavedSettings.QUANTIZATION_FILE, text));
-        }
-        if (spec.adapter() instanceof Lora && spec.shape().hasLmHead()) {
-            files.remove(CONFIG);
         }
         return encoded(files, spec);
     }

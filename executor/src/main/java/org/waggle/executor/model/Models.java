@@ -18,16 +18,14 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.ModelRecipe.RandomLlama;
 import org.waggle.common.recipe.PhaseRecipe;
-import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.engine.ScoredToken;
+import org.waggle.executor.policy.Modality;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.policy.ValueHead;
-import org.waggle.executor.prompt.TokenizerEdits;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Opens and validates a recipe's models. */
@@ -54,7 +52,7 @@ public final class Models {
                 .forEach((node, settings) ->
                         models.add(opened.computeIfAbsent(settings.model(), model -> open(model, recipe, storage))
                                 .named(node)));
-        models.replaceAll(model -> model.spec().shape().hasLmHead() ? model : RewardModels.forTraining(model, token));
+        models.replaceAll(model -> model.spec().isClassifier() ? RewardModels.forTraining(model, token) : model);
         return models;
     }
 
@@ -76,10 +74,10 @@ public final class Models {
                 .orElse(models);
     }
 
-    /** The checkpoint may hold another model, from an earlier phase. A diffusion pipeline keeps its own tokenizer. */
+    /** The checkpoint may hold another model, from an earlier phase, or a model without a tokenizer file. */
     private static Model withSavedTokenizer(Model model, Storage storage, Path checkpoint) {
         Path saved = new Path(checkpoint, model.spec().name());
-        return model.spec().media().isEmpty() && storage.exists(saved)
+        return storage.exists(new Path(saved, Tokenizer.RULES_FILE))
                 ? model.withTokenizer(new ModelFolder(storage, saved).files())
                 : model;
     }
@@ -90,8 +88,8 @@ public final class Models {
             throw new IllegalStateException("Missing value: models." + name);
         }
         Model opened = open(name, model, recipe, storage);
-        requireRoom(recipe, opened.spec().shape().maxPositions());
-        if (opened.spec().shape().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
+        requireRoom(recipe, opened.spec().modality());
+        if (opened.spec().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
             throw RunException.input(
                     "Invalid objective: it reads hidden states, and models.%s is an encoder (use a decoder, or the objective bradley-terry)",
                     name);
@@ -99,16 +97,17 @@ public final class Models {
         return RewardModels.withAttributes(opened, trains(name, recipe).toList());
     }
 
-    private static void requireRoom(Recipe recipe, int positions) {
+    private static void requireRoom(Recipe recipe, Modality model) {
         recipe.phases()
                 .forEach(phase -> phase.sampling()
-                        .ifPresent(sampling ->
-                                requireRoom("phases.%s.sampler".formatted(phase.name()), sampling, positions)));
+                        .ifPresent(
+                                sampling -> requireRoom("phases.%s.sampler".formatted(phase.name()), sampling, model)));
         recipe.evaluators()
-                .forEach((name, evaluator) -> requireRoom("evaluators." + name, evaluator.sampling(), positions));
+                .forEach((name, evaluator) -> requireRoom("evaluators." + name, evaluator.sampling(), model));
     }
 
-    private static void requireRoom(String where, SamplingSettings settings, int positions) {
+    private static void requireRoom(String where, SamplingSettings settings, Modality model) {
+        int positions = model.withinContext(settings.maxTokens() + 1L);
         if (settings.maxTokens() >= positions) {
             throw RunException.input(
                     "Invalid max-tokens of %s: %d (must be < %d, the model's context length: the prompt"
@@ -201,14 +200,7 @@ public final class Models {
             return model;
         }
         ModelSpec spec = model.spec();
-        if (spec.media().isPresent()) {
-            throw RunException.input(
-                    "Invalid models.%s: only a language model has an eos-token, pad-token or chat-template",
-                    spec.name());
-        }
-        Tokenizer tokenizer =
-                TokenizerCache.prompts(spec.files(), new PromptRecipe.Plain()).tokenizer();
-        ModelSpec changed = spec.with(spec.adapter(), TokenizerEdits.applied(spec.files(), recipe, tokenizer));
+        ModelSpec changed = spec.with(spec.adapter(), spec.modality().editedFiles(spec, recipe));
         return new Model(changed, model.weights(), model.base(), model.hints());
     }
 

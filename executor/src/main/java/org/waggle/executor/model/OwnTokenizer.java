@@ -17,6 +17,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.storage.Storage;
+import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.TokenizerEdits;
@@ -94,13 +95,14 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
      * Returns this tokenizer if the base model has embeddings for all its tokens. Falls back to the base's tokenizer if
      * only the padding token lacks one: that token is often added but never fed to the model.
      *
-     * @param vocabulary number of the base model's embeddings
+     * @param shape the base model's
      * @throws RunException if any other token has no embedding
      */
-    OwnTokenizer within(int vocabulary) {
+    OwnTokenizer within(ModelShape shape) {
         if (!isWhole(own) || hasTheRulesOfItsBase()) {
             return this;
         }
+        int vocabulary = vocabulary(shape);
         Map<String, Integer> beyond = tokens(own);
         Map<String, Integer> known = tokens(base);
         beyond.entrySet()
@@ -119,6 +121,18 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
                     new Path(folder, Tokenizer.RULES_FILE), id, token, vocabulary);
         });
         return new OwnTokenizer(folder, rest, base);
+    }
+
+    private int vocabulary(ModelShape shape) {
+        try {
+            return shape.asText().vocabulary();
+        } catch (RunException e) {
+            throw new RunException(
+                    e.kind(),
+                    "Cannot read %s: only the adapter of a text model can have a tokenizer (remove the file)"
+                            .formatted(new Path(folder, Tokenizer.RULES_FILE)),
+                    e);
+        }
     }
 
     private boolean hasTheRulesOfItsBase() {

@@ -29,17 +29,23 @@ public final class QuantizedModels {
         if (quantization == Quantization.AUTO || quantization == spec.quantization()) {
             return spec;
         }
-        if (spec.media().isPresent()) {
+        ModelSpec changed = quantization == Quantization.NF4 ? mostQuantized(spec) : spec.withQuantized(Set.of());
+        if (changed.quantization() != quantization) {
             throw RunException.input(
                     "Invalid quantization: nf4 (only language and reward models can be quantized, and %s generates %s; remove the setting)",
                     spec.name(), spec.mediaType());
         }
+        return changed;
+    }
+
+    /** Returns a description with as many layers in NF4 as the model allows, unless some already are. */
+    public static ModelSpec mostQuantized(ModelSpec spec) {
+        if (spec.quantization() == Quantization.NF4) {
+            return spec;
+        }
         LoraTargets layers = LoraTargets.of(spec.shape());
-        return selecting(
-                spec,
-                parameter -> quantization == Quantization.NF4
-                        && parameter.isLinear()
-                        && !layers.isRouter(parameter.module()));
+        return spec.withQuantized(
+                names(spec.modality().quantizable(), parameter -> !layers.isRouter(parameter.module())));
     }
 
     /** As {@link #spec}, for a model that was read from a folder. An adapter keeps its values. */
@@ -83,7 +89,7 @@ public final class QuantizedModels {
 
     private static ModelSpec selecting(ModelSpec spec, Predicate<Parameter> isQuantized) {
         Set<String> names = names(spec.shape().layout().parameters(), isQuantized);
-        return new ModelSpec(spec.name(), spec.shape(), spec.files(), spec.prompts(), spec.adapter(), names);
+        return spec.withQuantized(names);
     }
 
     /** Matches by offset, since a file may have other names for the parameters. */

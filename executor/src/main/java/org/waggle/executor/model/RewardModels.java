@@ -42,7 +42,7 @@ public final class RewardModels {
      * @throws RunException if they are set for a decoder
      */
     static Model withInput(Model model, Pretrained recipe, Recipe run) {
-        if (model.spec().shape().isEncoder()) {
+        if (model.spec().isEncoder()) {
             // TRL trains on one text, so the model must later be given one.
             boolean isJoined = recipe.input() == EncoderInput.AUTO
                     && run.phases().stream()
@@ -86,7 +86,7 @@ public final class RewardModels {
     static Model forTraining(Model model, ScoredToken ofRun) {
         ModelSpec spec = model.spec();
         ClassifierConfig config = ClassifierConfig.of(spec.files());
-        if (spec.shape().isEncoder()) {
+        if (spec.isEncoder()) {
             return model.with(config.trained(spec.prompts()));
         }
         ScoredToken token = config.isTrainedHere() ? config.scoredToken() : ofRun;
@@ -101,6 +101,6 @@ public final class RewardModels {
     /** Returns the padding token that TRL's RewardTrainer uses: the tokenizer's, else EOS. */
     static int padding(ModelSpec spec) {
         Tokenizer tokenizer = TokenizerCache.prompts(spec).tokenizer();
-        return tokenizer.padding() < spec.shape().vocabulary() ? tokenizer.padding() : tokenizer.endOfSequence();
+        return tokenizer.padding() < spec.text().vocabulary() ? tokenizer.padding() : tokenizer.endOfSequence();
     }
 }

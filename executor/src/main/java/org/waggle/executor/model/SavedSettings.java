@@ -58,7 +58,7 @@ public record SavedSettings(Storage storage, Path folder) {
     public PromptRecipe prompts(ModelSpec spec) {
         return storedPrompts()
                 // Reward models of earlier releases keep the input that they have always been scored on.
-                .or(() -> spec.shape().hasLmHead() ? promptsOfRun() : Optional.empty())
+                .or(() -> spec.isClassifier() ? Optional.empty() : promptsOfRun())
                 .orElseGet(() -> implied(spec));
     }
 

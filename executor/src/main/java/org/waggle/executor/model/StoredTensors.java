@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
 
 /**
  * Finds a model's parameters among the tensors of a checkpoint, under the other names that transformers accepts too.
@@ -21,7 +21,7 @@ record StoredTensors(Set<String> names, Optional<String> tiedEmbeddings) {
     private static final Pattern BUFFER = Pattern.compile(
             "(^|\\.)((attn|attention)\\.(masked_)?bias|embeddings\\.(position|token_type)_ids|rotary_emb\\.inv_freq)$");
 
-    static StoredTensors of(Set<String> names, ModelShape shape) {
+    static StoredTensors of(Set<String> names, TextShape shape) {
         return new StoredTensors(
                 names,
                 shape.layout().parameters().stream()

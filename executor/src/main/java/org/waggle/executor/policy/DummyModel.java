@@ -4,7 +4,7 @@ import java.util.Map;
 import org.waggle.common.data.Seed;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
@@ -19,7 +19,7 @@ public record DummyModel(ModelSpec spec, InitialWeights weights) {
     private static final int PERIOD = 65_521; // a prime, so that no two rows of a matrix are equal
 
     /** Returns a dummy model with the given shape. */
-    public static DummyModel of(ModelShape shape) {
+    public static DummyModel of(TextShape shape) {
         CharacterTokenizer tokenizer = new CharacterTokenizer("0123456789");
         Map<String, String> files = Map.of(
                 Tokenizer.RULES_FILE, tokenizer.rules(),

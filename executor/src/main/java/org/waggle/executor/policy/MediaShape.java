@@ -16,11 +16,11 @@ import org.waggle.executor.engine.DecodingMemory;
 import org.waggle.executor.engine.GpuMemory;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
-import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TextShape;
 
 /**
  * A model whose output is an {@link Attachment} instead of text, such as a diffusion model. One step of its generation
- * is a token, and its {@link Policy#generator} samples. It has no value head.
+ * is a token, and its policy samples in the session of a {@link GeneratorSpec}.
  */
 public interface MediaShape extends ModelShape {
     /**
@@ -86,54 +86,9 @@ public interface MediaShape extends ModelShape {
     long bytesPerStep();
 
     @Override
-    default int vocabulary() {
-        return 1;
-    }
-
-    @Override
-    default int hidden() {
-        return 1;
-    }
-
-    /** Prompts and steps have limits of their own, which {@link #validate} enforces. */
-    @Override
-    default int maxPositions() {
-        return 1 << 20;
-    }
-
-    @Override
-    default boolean hasLmHead() {
-        return true;
-    }
-
-    @Override
-    default boolean tiedEmbeddings() {
-        return false;
-    }
-
-    @Override
-    default int values() {
-        return 0;
-    }
-
-    @Override
-    default ModelShape withValues(int outputs) {
-        return this;
-    }
-
-    @Override
-    default ModelShape withValueBias() {
-        return this;
-    }
-
-    @Override
-    default ModelShape asClassifier(int outputs) {
-        throw RunException.input("Cannot train a reward model from a model that generates %s", mediaType());
-    }
-
-    @Override
-    default ModelShape probe() {
-        throw new IllegalStateException("Only language models are probed");
+    default TextShape asText() {
+        throw RunException.input(
+                "Cannot use this model for text: it generates %s (use waggle generate --out DIR)", mediaType());
     }
 
     @Override

@@ -4,28 +4,26 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.waggle.common.data.Attachment;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
 
 /**
  * A model without its weights, small enough to send to every executor.
  *
  * @param name its name in the recipe; during training, the node's name
- * @param shape its architecture and dimensions
+ * @param modality its shape, and its behavior as a text or media model
  * @param files the small files of its folder (configuration, tokenizer, …) by name; copied to every checkpoint
  * @param prompts its prompt format
  * @param adapter the adapter to train, if any
@@ -33,7 +31,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
  */
 public record ModelSpec(
         String name,
-        ModelShape shape,
+        Modality modality,
         Map<String, String> files,
         PromptRecipe prompts,
         AdapterRecipe adapter,
@@ -45,10 +43,36 @@ public record ModelSpec(
         quantized = Collections.unmodifiableSet(new TreeSet<>(quantized));
     }
 
-    /** An unquantized model. */
+    /** An unquantized text model. */
     public ModelSpec(
-            String name, ModelShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
-        this(name, shape, files, prompts, adapter, Set.of());
+            String name, TextShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
+        this(name, new TextModality(shape), files, prompts, adapter, Set.of());
+    }
+
+    /** An unquantized media model. */
+    public ModelSpec(
+            String name, MediaShape shape, Map<String, String> files, PromptRecipe prompts, AdapterRecipe adapter) {
+        this(name, new MediaModality(shape), files, prompts, adapter, Set.of());
+    }
+
+    /** Returns its architecture and sizes. */
+    public ModelShape shape() {
+        return modality.shape();
+    }
+
+    /** Returns its shape for a feature that only text models have; see {@link ModelShape#asText}. */
+    public TextShape text() {
+        return shape().asText();
+    }
+
+    /** Whether it scores its input instead of generating, as a reward model does. */
+    public boolean isClassifier() {
+        return modality.isClassifier();
+    }
+
+    /** Whether it is a classifier with bidirectional attention. */
+    public boolean isEncoder() {
+        return isClassifier() && text().isEncoder();
     }
 
     /** Returns NF4 if any layer is quantized, else NONE. */
@@ -61,26 +85,21 @@ public record ModelSpec(
         return parameter.isLinear() && quantized.contains(parameter.name());
     }
 
-    /** Returns its media shape; empty for a text model. */
-    public Optional<MediaShape> media() {
-        return shape instanceof MediaShape media ? Optional.of(media) : Optional.empty();
-    }
-
     /** Returns the media type of what it generates. */
     public String mediaType() {
-        return media().map(MediaShape::mediaType).orElse(Attachment.TEXT);
+        return modality.mediaType();
     }
 
     /** Returns the path of the full weights file within a model folder. */
     public String weightsFile() {
-        return media().map(MediaShape::weightsFile).orElse(WeightFiles.MODEL);
+        return modality.weightsFile();
     }
 
     /** The parameters that are trained, in the order of their flat vector: those of the adapter, or all. */
     public List<Parameter> trained() {
         return adapter instanceof Lora lora
-                ? AdapterLayout.of(shape, lora).parameters()
-                : shape.layout().parameters();
+                ? AdapterLayout.of(shape(), lora).parameters()
+                : shape().layout().parameters();
     }
 
     /**
@@ -97,7 +116,7 @@ public record ModelSpec(
     }
 
     private boolean isCritics(Parameter parameter) {
-        return shape.hasLmHead() && parameter.isValueHead();
+        return !isClassifier() && parameter.isValueHead();
     }
 
     /** Returns the dtype in which trainable weights are transferred: always float32 for an adapter. */
@@ -127,7 +146,7 @@ public record ModelSpec(
 
     /** Whether it is an encoder without a classification head, which only training can add. */
     public boolean isBaseEncoder() {
-        return shape.isEncoder() && !ClassifierConfig.of(files).isClassifier();
+        return isEncoder() && !ClassifierConfig.of(files).isClassifier();
     }
 
     /**
@@ -136,7 +155,7 @@ public record ModelSpec(
      * @throws RunException for an encoder
      */
     public void requireDecoder() {
-        if (shape.isEncoder()) {
+        if (isEncoder()) {
             throw RunException.input(
                     "Cannot use model_type %s as a language model: it is an encoder and cannot generate text (use it"
                             + " in a reward of type model, or train it in a reward-model or verifier phase)",
@@ -146,22 +165,26 @@ public record ModelSpec(
 
     /** Returns a copy with another name. */
     public ModelSpec named(String other) {
-        return new ModelSpec(other, shape, files, prompts, adapter, quantized);
+        return new ModelSpec(other, modality, files, prompts, adapter, quantized);
     }
 
     /** Returns a copy with a value head. */
     public ModelSpec withValues(ValueHead head) {
-        return new ModelSpec(name, head.addedTo(shape), files, prompts, adapter, quantized);
+        return new ModelSpec(name, modality.with(head), files, prompts, adapter, quantized);
     }
 
     /** Returns a copy with another prompt format. */
     public ModelSpec with(PromptRecipe other) {
-        ModelShape formatted = shape instanceof MediaShape media ? media.with(other) : shape;
-        return new ModelSpec(name, formatted, files, other, adapter, quantized);
+        return new ModelSpec(name, modality.with(other), files, other, adapter, quantized);
     }
 
     /** Returns a copy with another adapter and the matching files. */
     public ModelSpec with(AdapterRecipe other, Map<String, String> otherFiles) {
-        return new ModelSpec(name, shape, otherFiles, prompts, other, quantized);
+        return new ModelSpec(name, modality, otherFiles, prompts, other, quantized);
+    }
+
+    /** Returns a copy in which the weights of these names are held in NF4. */
+    public ModelSpec withQuantized(Set<String> names) {
+        return new ModelSpec(name, modality, files, prompts, adapter, names);
     }
 }

@@ -4,13 +4,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.executor.engine.ClassifierConfig;
-import org.waggle.executor.engine.ScoredToken;
 import org.waggle.executor.prompt.ChatTemplate;
-import org.waggle.executor.prompt.Pooling;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.EncoderFormat;
 import org.waggle.executor.tokenizer.Tokenizer;
@@ -37,30 +33,14 @@ public final class TokenizerCache {
 
     /** Returns a model's prompt encoder. The cache owns its tokenizer. */
     public static Prompts prompts(ModelSpec spec) {
-        if (spec.shape() instanceof MediaShape media) {
-            return prompts(media.tokenizerFiles(), new PromptRecipe.Plain());
-        }
-        if (spec.prompts() instanceof PromptRecipe.Guided) {
-            throw RunException.input("Invalid prompts: guided (must be plain or chat for a language model)");
-        }
-        Prompts prompts = prompts(spec.files(), spec.prompts());
-        if (spec.shape().isEncoder()) {
-            return prompts.encoded(encoderFormat(spec, ClassifierConfig.of(spec.files())));
-        }
-        // Rejects a decoder without an EOS token when it is opened, not in its first step.
-        prompts.tokenizer().endOfSequence();
-        if (spec.shape().hasLmHead()) {
-            return prompts;
-        }
-        ClassifierConfig config = ClassifierConfig.of(spec.files());
-        return config.scoredToken() == ScoredToken.LAST ? prompts.pooled(new Pooling(config.padding())) : prompts;
+        return spec.modality().prompts(spec);
     }
 
     /** Returns the input format that a configuration selects for an encoder. */
     public static EncoderFormat encoderFormat(ModelSpec spec, ClassifierConfig config) {
         return config.truncates()
                 ? EncoderFormat.truncating(
-                        spec.files(), config.input(), spec.shape().maxPositions())
+                        spec.files(), config.input(), spec.text().maxPositions())
                 : EncoderFormat.whole(spec.files(), config.input());
     }
 
@@ -72,13 +52,7 @@ public final class TokenizerCache {
 
     /** Returns whether two models have as many tokens, and decode each id to the same text. */
     public static boolean haveSameVocabulary(ModelSpec one, ModelSpec other) {
-        return vocabulary(one).equals(vocabulary(other));
-    }
-
-    private static String vocabulary(ModelSpec model) {
-        return prompts(model)
-                .tokenizer()
-                .decode(IntStream.range(0, model.shape().vocabulary()).toArray());
+        return one.modality().vocabularyText(one).equals(other.modality().vocabularyText(other));
     }
 
     /** Number of models whose tokenizers are kept. */

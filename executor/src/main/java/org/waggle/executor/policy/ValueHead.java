@@ -4,7 +4,7 @@ import java.util.List;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Objective;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 
 /**
  * The value head that a model needs for the phases that train it.
@@ -25,7 +25,7 @@ public record ValueHead(int values, boolean hasBias) {
                 objectives.stream().anyMatch(Objective::valueBias));
     }
 
-    ModelShape addedTo(ModelShape shape) {
+    TextShape addedTo(TextShape shape) {
         return hasBias ? shape.withValues(values).withValueBias() : shape.withValues(values);
     }
 }

@@ -19,17 +19,7 @@ public record ContextLengthCheck(ModelSpec model, SamplingSettings settings) {
      */
     public int[] tokens(Prompts prompts, Problem problem) {
         int[] prompt = prompts.tokens(problem);
-        model.media().ifPresent(media -> {
-            media.validate(settings);
-            media.validate(prompt);
-        });
-        int longest = model.shape().maxPositions();
-        int drawn = settings.maxTokens();
-        if (prompt.length == 0 || prompt.length + drawn > longest) {
-            throw RunException.input(
-                    "Invalid prompt: %d tokens of problem %s (must be 1 to the context length %d minus max-tokens %d)",
-                    prompt.length, problem.id(), longest, drawn);
-        }
+        model.modality().validate(problem, prompt, settings);
         return prompt;
     }
 }

@@ -8,6 +8,7 @@ import org.waggle.common.data.GroupId;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Generator;
 import org.waggle.common.spi.Sampler;
+import org.waggle.executor.policy.GeneratorSpec;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.OpenPolicy;
 
@@ -20,10 +21,19 @@ import org.waggle.executor.policy.OpenPolicy;
 public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateScorer> scorer) {
     /** Returns a group for each request, with the id at the same index. */
     public List<Group> run(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
-        Optional<Generator> own = policy.policy().generator(slots);
-        if (own.isPresent()) {
-            return run(policy.spec(), own.get(), version, ids, requests);
-        }
+        return policy.spec()
+                .modality()
+                .select(
+                        text -> decode(policy, version, ids, requests),
+                        media -> run(
+                                policy.spec(),
+                                policy.policy().session(new GeneratorSpec(slots)),
+                                version,
+                                ids,
+                                requests));
+    }
+
+    private List<Group> decode(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
         int longest = sampler.longestPrompt(policy.spec(), requests);
         // The KV cache has a row for every slot, used or not.
         int used = Math.max(1, Math.min(slots, sampler.mostSequences(requests)));

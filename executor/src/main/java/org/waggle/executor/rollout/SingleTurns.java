@@ -25,7 +25,7 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
                 .mapToInt(request -> request.prompt().length)
                 .max()
                 .orElse(0);
-        int room = model.shape().maxPositions() - settings().maxTokens();
+        int room = model.text().maxPositions() - settings().maxTokens();
         return Math.max(longest, Math.min(room, longest + sampler.component().reservedTokens()));
     }
 

@@ -12,8 +12,8 @@ import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.model.FrozenWeights;
 import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.ModelSpec;
@@ -70,10 +70,10 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
                 .map(Parameter::name)
                 .filter(name -> !name.contains(".1."))
                 .collect(Collectors.toSet());
-        return new ModelSpec(spec.name(), spec.shape(), spec.files(), spec.prompts(), spec.adapter(), names);
+        return spec.withQuantized(names);
     }
 
-    private static ModelSpec specOf(ModelShape shape) {
+    private static ModelSpec specOf(TextShape shape) {
         return DummyModel.of(shape).spec();
     }
 
@@ -94,7 +94,7 @@ record TinyModel(String name, ModelSpec spec, Activations activations, Offload o
 
     /** As {@link #open}, from values that Java has dequantized. */
     OpenPolicy openPlain(ComputeSettings settings) {
-        return adapted(OpenPolicy.of(specOf(spec.shape()), settings, base().source(settings.precision())));
+        return adapted(OpenPolicy.of(specOf(spec.text()), settings, base().source(settings.precision())));
     }
 
     private OpenPolicy adapted(OpenPolicy base) {

@@ -35,8 +35,8 @@ record ReceivedGroup(ModelSpec model, SamplingSettings settings, double lengthFa
     Group group(Prompts prompts, GroupId id, SharedGroup shared) throws RejectedException {
         RejectedException.unless(!shared.completions().isEmpty(), Rejection.EMPTY, "no completion");
         int[] prompt = prompt(prompts, shared);
-        int longest = (int)
-                Math.min(lengthFactor * settings.maxTokens(), model.shape().maxPositions() - prompt.length);
+        int longest =
+                (int) Math.min(lengthFactor * settings.maxTokens(), model.text().maxPositions() - prompt.length);
         List<Completion> completions = new ArrayList<>();
         for (SharedCompletion completion : shared.completions()) {
             Completion received = completion(prompts.tokenizer(), shared, completion, completions.size());

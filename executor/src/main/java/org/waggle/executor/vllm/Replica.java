@@ -84,7 +84,7 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
     }
 
     private static String advice(ModelSpec spec) {
-        String cause = spec.shape().tiedEmbeddings()
+        String cause = spec.text().tiedEmbeddings()
                 ? "with tied embeddings vLLM can keep its old LM head after a reload: train a LoRA adapter instead"
                 : "it must serve the recipe's model, to this run only";
         String base = spec.quantization() == Quantization.NONE
@@ -100,7 +100,7 @@ record Replica(VllmServer server, String model, Publication publication, ProbeCh
         Map<String, Object> request = request(turn.context(), settings, turn.seed());
         request.put("stop_token_ids", tokenizer.ends());
         JsonNode choice = server.complete(request);
-        int[] tokens = tokens(choice, spec.shape().vocabulary());
+        int[] tokens = tokens(choice, spec.text().vocabulary());
         StopRule stop = new StopRule(settings, tokenizer::ends, tokenizer::decode);
         int length = IntStream.rangeClosed(1, tokens.length)
                 .filter(count -> stop.endsAfter(tokens, count))

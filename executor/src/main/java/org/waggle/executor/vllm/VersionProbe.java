@@ -21,7 +21,8 @@ public record VersionProbe(int[] tokens, float[] logp) implements Serializable {
         int from = Math.max(0, prompt.length - LONGEST);
         int[] tokens = new int
                 [Math.min(
-                        Math.max(SHORTEST, prompt.length - from), policy.shape().maxPositions() - 1)];
+                        Math.max(SHORTEST, prompt.length - from),
+                        policy.shape().asText().maxPositions() - 1)];
         Arrays.setAll(tokens, i -> prompt[(from + i) % prompt.length]);
         return new VersionProbe(tokens, TrainerScores.logp(policy, tokens));
     }

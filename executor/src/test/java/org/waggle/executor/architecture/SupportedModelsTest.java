@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.architecture.Architecture;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 
 class SupportedModelsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-    private static ModelShape read(String type, String keys) {
+    private static TextShape read(String type, String keys) {
         String json = "{model_type: \"%s\", %s}".formatted(type, keys).replaceAll("(\\w+):", "\"$1\":");
         return ModelConfig.read(json, "config.json");
     }

@@ -42,12 +42,12 @@ class ActivationMemoryTest {
     /** The estimate also covers the backward pass, which the measurement precedes. */
     @Test
     void theGeneralPathKeepsALittleLessThanItsEstimateAndFarLessWithCheckpointing() throws IOException {
-        ModelShape gpt2 = Networks.gpt2("'n_embd': 128, 'n_layer': 8, 'n_positions': 128, ");
-        ModelShape qwen35 = Networks.qwen35("""
+        TextShape gpt2 = Networks.gpt2("'n_embd': 128, 'n_layer': 8, 'n_positions': 128, ");
+        TextShape qwen35 = Networks.qwen35("""
                 'num_hidden_layers': 4, 'full_attention_interval': 4, 'linear_num_key_heads': 1,
                 'linear_num_value_heads': 2, 'linear_key_head_dim': 128, 'linear_value_head_dim': 128,
                 """);
-        ModelShape llama = Networks.llama(GradientPassProcess.shape(true), Networks.LLAMA);
+        TextShape llama = Networks.llama(GradientPassProcess.shape(true), Networks.LLAMA);
         Case[] cases = {
             new Case(gpt2, Precision.FLOAT32, Activations.KEPT),
             new Case(llama, Precision.FLOAT32, Activations.KEPT),

@@ -59,7 +59,7 @@ class AppendTest {
 
     @ParameterizedTest
     @MethodSource("models")
-    void turnsMatchScoringAndHaveTheSameBitsInAnySchedule(ModelShape shape, DecodingForm form) {
+    void turnsMatchScoringAndHaveTheSameBitsInAnySchedule(TextShape shape, DecodingForm form) {
         try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
             assertMatchesScoring(policy, invariantPlays(policy, form, MIXED), 2e-5f);
         }
@@ -67,14 +67,14 @@ class AppendTest {
 
     @ParameterizedTest
     @MethodSource("models")
-    void bfloat16StaysCloseToFloat32(ModelShape shape, DecodingForm form) {
+    void bfloat16StaysCloseToFloat32(TextShape shape, DecodingForm form) {
         try (TorchPolicy policy = open(shape, Precision.BFLOAT16)) {
             assertMatchesScoring(policy, play(policy, form, 4, 0, new int[][] {{5, 20, 3}, {9, 2}}), 0.15f);
         }
     }
 
     /** With four or more query heads for each key head, rounding depends on padding; with fewer, on the thread. */
-    static List<Named<ModelShape>> groupedHeads() {
+    static List<Named<TextShape>> groupedHeads() {
         return List.of(
                 Named.of("groups of 7", new DecoderShape(37, 32, 48, 1, 7, 1, 64, 2048, 10000, 1e-5, true)),
                 Named.of("groups of 3", new DecoderShape(37, 32, 48, 1, 9, 3, 64, 2048, 10000, 1e-5, true)),
@@ -86,7 +86,7 @@ class AppendTest {
 
     @ParameterizedTest
     @MethodSource("groupedHeads")
-    void longContextsHaveTheSameBitsInAnyScheduleOnTwoThreads(ModelShape shape) {
+    void longContextsHaveTheSameBitsInAnyScheduleOnTwoThreads(TextShape shape) {
         int[][] lengths = {{20, 250, 9}, {100, 20, 30}, {200, 400, 9}, {150, 5, 40}, {330, 9, 30}, {5, 9}, {270, 7}};
         WeightSource weights =
                 TestPolicies.source(Networks.values(shape.layout().parameters()));
@@ -98,14 +98,14 @@ class AppendTest {
     /** oneDNN rounds wide products of many rows differently, so a step takes several calls. */
     @ParameterizedTest
     @MethodSource("wide")
-    void aWideModelHasTheSameBitsAloneAndInManySlots(ModelShape shape) {
+    void aWideModelHasTheSameBitsAloneAndInManySlots(TextShape shape) {
         try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
             List<Float> alone = lastOfManySlots(policy, 1);
             assertThat(lastOfManySlots(policy, 128)).isEqualTo(alone);
         }
     }
 
-    static List<Named<ModelShape>> wide() {
+    static List<Named<TextShape>> wide() {
         return List.of(
                 Named.of("tuned", DecodingTest.WIDE),
                 Named.of(
@@ -190,7 +190,7 @@ class AppendTest {
         }
     }
 
-    private static TorchPolicy open(ModelShape shape, Precision precision) {
+    private static TorchPolicy open(TextShape shape, Precision precision) {
         return TorchPolicy.of(NetworkDecodingTest.open(shape, precision));
     }
 
@@ -243,7 +243,7 @@ class AppendTest {
 
     private static List<Play> play(TorchPolicy policy, DecodingForm form, int slots, int seed, int[][] lengths) {
         List<Play> plays = Arrays.stream(lengths).map(Play::new).toList();
-        int maxLength = Math.min(640, policy.shape().maxPositions());
+        int maxLength = Math.min(640, policy.shape().asText().maxPositions());
         try (CachedDecoding session = CachedDecoding.open(policy, TOKENIZER, form, slots, maxLength)) {
             session.isolate();
             new RandomSchedule(session, new Seed(seed)).run(plays);

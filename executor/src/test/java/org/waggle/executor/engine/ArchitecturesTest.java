@@ -55,14 +55,14 @@ class ArchitecturesTest {
 
     @Test
     void gpt2sDefaultsGiveThePublishedNumberOfParameters() {
-        ModelShape shape = ModelConfig.read("{\"model_type\": \"gpt2\"}", "config.json");
+        TextShape shape = ModelConfig.read("{\"model_type\": \"gpt2\"}", "config.json");
         assertThat(shape.layout().size()).isEqualTo(124_439_808);
         assertThat(shape.tiedHead()).contains("transformer.wte.weight");
     }
 
     @Test
     void headsEndTheFlatVector() {
-        ModelShape untied = Networks.gpt2("'tie_word_embeddings': false, ");
+        TextShape untied = Networks.gpt2("'tie_word_embeddings': false, ");
         assertThat(untied.withValues(1).withValueBias().layout().parameters())
                 .map(Parameter::name)
                 .endsWith("lm_head.weight", "score.weight", "score.bias");

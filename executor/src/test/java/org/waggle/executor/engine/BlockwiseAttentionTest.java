@@ -21,7 +21,7 @@ class BlockwiseAttentionTest {
             'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 48, 'num_hidden_layers': 2, 'num_attention_heads': 4
             """;
 
-    static Stream<Named<ModelShape>> shapes() {
+    static Stream<Named<TextShape>> shapes() {
         return Stream.of(
                 Named.of("tuned critic", TestPolicies.EVERYTHING.withValues(1)),
                 Named.of("tuned with windows", TestPolicies.VARIANT),
@@ -35,7 +35,7 @@ class BlockwiseAttentionTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void scoresAndGradientsMatchTheCpuAndCheckpointingChangesNoBit(ModelShape shape) {
+    void scoresAndGradientsMatchTheCpuAndCheckpointingChangesNoBit(TextShape shape) {
         try (Policy cpu = open(shape, Activations.KEPT);
                 Policy kept = new CudaBranches(open(shape, Activations.KEPT));
                 Policy recomputed = new CudaBranches(open(shape, Activations.RECOMPUTED))) {
@@ -50,7 +50,7 @@ class BlockwiseAttentionTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void loraGradientsMatchTheCpu(ModelShape shape) {
+    void loraGradientsMatchTheCpu(TextShape shape) {
         Lora lora = new Lora(2, 3, AdapterLayout.modules(shape));
         WeightSource values = TestPolicies.source(
                 Networks.values(AdapterLayout.of(shape, lora).parameters()));
@@ -79,8 +79,9 @@ class BlockwiseAttentionTest {
         for (int i = 0; i < factors.length; i++) {
             factors[i] = (float) new Seed(1).at(i).normal();
         }
-        float[][] values =
-                Stream.generate(() -> factors).limit(policy.shape().values()).toArray(float[][]::new);
+        float[][] values = Stream.generate(() -> factors)
+                .limit(policy.shape().asText().values())
+                .toArray(float[][]::new);
         try (GradientAccumulator sum = policy.accumulator()) {
             TokenScores scores = sum.add(batch, 0.8, any -> new TokenDerivatives(factors, factors, values));
             assertThat(policy.score(batch, 0.8).logp()).isEqualTo(scores.logp());
@@ -88,7 +89,7 @@ class BlockwiseAttentionTest {
                     TestPolicies.floats(sum.slice(0, TorchPolicy.of(policy).trained()));
             List<float[]> results = new ArrayList<>(List.of(gradient, scores.logp(), scores.entropy()));
             results.addAll(List.of(scores.values()));
-            if (policy.shape().hasLmHead()) {
+            if (policy.shape().asText().hasLmHead()) {
                 results.add(policy.headGradientNorms(batch, new int[] {batch.scored()}, 0.8));
             }
             return results.toArray(float[][]::new);
@@ -113,11 +114,11 @@ class BlockwiseAttentionTest {
                 .toArray();
     }
 
-    private static ModelShape read(String keys) {
+    private static TextShape read(String keys) {
         return ModelConfig.read(("{" + SIZES + ", " + keys + "}").replace('\'', '"'), "config.json");
     }
 
-    private static Policy open(ModelShape shape, Activations activations) {
+    private static Policy open(TextShape shape, Activations activations) {
         return shape.open(
                 new ComputeSettings(OptionalInt.empty(), 1, 1, 7, activations, Precision.FLOAT32),
                 TestPolicies.source(Networks.values(shape.layout().parameters())));

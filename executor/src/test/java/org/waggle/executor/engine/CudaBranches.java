@@ -51,7 +51,7 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    public ModelShape shape() {
+    public TextShape shape() {
         return policy.shape();
     }
 

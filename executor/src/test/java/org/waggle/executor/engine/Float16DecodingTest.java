@@ -38,7 +38,7 @@ class Float16DecodingTest {
         TOKENIZER.close();
     }
 
-    static Stream<Named<ModelShape>> shapes() {
+    static Stream<Named<TextShape>> shapes() {
         return Stream.of(
                 Named.of("tuned MLP", new DecoderShape(37, 64, 4096, 1, 4, 2, 16, 64, 10000, 1e-5, true)),
                 Named.of("tuned head", WIDE_HEAD),
@@ -48,7 +48,7 @@ class Float16DecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void samplesAreCloseToTheExactOnesAndAutoRoundsOnlyUnderAnAdapter(ModelShape shape) {
+    void samplesAreCloseToTheExactOnesAndAutoRoundsOnlyUnderAnAdapter(TextShape shape) {
         float[] values = Networks.values(shape.layout().parameters());
         try (Policy exact = open(shape, values, EXACT, 1);
                 Policy half = open(shape, values, FLOAT16, 1);
@@ -63,7 +63,7 @@ class Float16DecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void aSequenceKeepsItsBitsInAnyBatch(ModelShape shape) {
+    void aSequenceKeepsItsBitsInAnyBatch(TextShape shape) {
         try (Policy half = open(shape, Networks.values(shape.layout().parameters()), FLOAT16, 2)) {
             float[] alone = lastSlot(half, 1);
             for (int slots : new int[] {8, 12, 32, 44, 56, 64}) {
@@ -108,7 +108,7 @@ class Float16DecodingTest {
         }
     }
 
-    private static Policy open(ModelShape shape, float[] values, DecodingPrecision type, int threads) {
+    private static Policy open(TextShape shape, float[] values, DecodingPrecision type, int threads) {
         return shape.open(ComputeSettings.cpu(threads, 7).with(type), TestPolicies.source(values));
     }
 

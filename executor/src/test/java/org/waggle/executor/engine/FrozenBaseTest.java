@@ -65,7 +65,7 @@ class FrozenBaseTest {
         TOKENIZER.close();
     }
 
-    static Stream<Named<ModelShape>> shapes() {
+    static Stream<Named<TextShape>> shapes() {
         // Six layers, since the outer four compute in float32. Blocks of NF4 span its rows.
         DecoderShape tuned = new DecoderShape(
                 37,
@@ -87,7 +87,7 @@ class FrozenBaseTest {
     }
 
     /** With random weights, a few tokens of Qwen3.5 react so strongly that rounding noise decides any mean. */
-    static Stream<Named<ModelShape>> smoothShapes() {
+    static Stream<Named<TextShape>> smoothShapes() {
         return shapes().limit(2);
     }
 
@@ -98,7 +98,7 @@ class FrozenBaseTest {
 
     @ParameterizedTest
     @MethodSource("precisions")
-    void mappingAndOffloadingChangeNoBit(ModelShape shape, Precision precision) {
+    void mappingAndOffloadingChangeNoBit(TextShape shape, Precision precision) {
         for (Dtype dtype : List.of(Dtype.F32, Dtype.BF16)) {
             FrozenSource source = saved(shape, dtype, any -> false);
             try (Policy flat = flat(shape, precision, source)) {
@@ -116,7 +116,7 @@ class FrozenBaseTest {
 
     @ParameterizedTest
     @MethodSource("precisions")
-    void aNewAdapterEqualsItsReference(ModelShape shape, Precision precision) {
+    void aNewAdapterEqualsItsReference(TextShape shape, Precision precision) {
         try (Policy base = shape.openFrozen(
                         settings(precision, Offload.NONE), saved(shape, Dtype.BF16, any -> false), true);
                 Policy policy = adapted(base, 0)) {
@@ -127,7 +127,7 @@ class FrozenBaseTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void aPartlyQuantizedBaseComputesWithItsDequantizedValues(ModelShape shape) {
+    void aPartlyQuantizedBaseComputesWithItsDequantizedValues(TextShape shape) {
         FrozenSource source = saved(shape, Dtype.BF16, name -> !name.contains("1.self_attn.k_proj"));
         try (Policy flat = flat(shape, Precision.FLOAT32, source);
                 Policy frozen = shape.openFrozen(settings(Precision.FLOAT32, Offload.NONE), source, true);
@@ -144,7 +144,7 @@ class FrozenBaseTest {
     /** Adding to rounded weights, or to a rounded product, would lose nearly all of an update of this size. */
     @ParameterizedTest
     @MethodSource("smoothShapes")
-    void anUpdateBelowTheLastBitOfBfloat16KeepsItsEffect(ModelShape shape) {
+    void anUpdateBelowTheLastBitOfBfloat16KeepsItsEffect(TextShape shape) {
         FrozenSource source = saved(shape, Dtype.BF16, any -> false);
         double[] exact = effect(shape, source, Precision.FLOAT32);
         double[] rounded = effect(shape, source, Precision.BFLOAT16);
@@ -154,7 +154,7 @@ class FrozenBaseTest {
     @ParameterizedTest
     @EnumSource(Precision.class)
     void anIsolatedSequenceHasTheSameBitsInAnyBatch(Precision precision) {
-        ModelShape wide = new DecoderShape(37, 576, 1536, 1, 9, 3, 64, 64, 10000, 1e-5, true);
+        TextShape wide = new DecoderShape(37, 576, 1536, 1, 9, 3, 64, 64, 10000, 1e-5, true);
         FrozenSource source = saved(wide, Dtype.BF16, name -> name.contains("mlp"));
         try (Policy base = wide.openFrozen(settings(precision, Offload.NONE), source, true);
                 Policy policy = adapted(base, 0.1f)) {
@@ -168,7 +168,7 @@ class FrozenBaseTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void aJudgeAndAPolicyWithACriticShareOneMappingUntilBothClose() throws IOException {
-        ModelShape shape = TestPolicies.EVERYTHING;
+        TextShape shape = TestPolicies.EVERYTHING;
         FrozenSource source = saved(shape, Dtype.BF16, any -> false);
         Policy judge = shape.openFrozen(ComputeSettings.cpu(2, 16), source, false);
         Policy base = shape.withValues(1).openFrozen(TestPolicies.ONE_THREAD, source, true);
@@ -184,7 +184,7 @@ class FrozenBaseTest {
 
     @Test
     void aReplacedFileIsAnotherBase() {
-        ModelShape shape = TestPolicies.EVERYTHING;
+        TextShape shape = TestPolicies.EVERYTHING;
         try (Policy old = shape.openFrozen(TestPolicies.ONE_THREAD, saved(shape, Dtype.BF16, any -> false), false)) {
             float[] before = old.score(BATCH, 1).logp();
             try (Policy replaced =
@@ -213,7 +213,7 @@ class FrozenBaseTest {
                 .count();
     }
 
-    private FrozenSource saved(ModelShape shape, Dtype dtype, Predicate<String> quantized) {
+    private FrozenSource saved(TextShape shape, Dtype dtype, Predicate<String> quantized) {
         List<Parameter> parameters = shape.layout().parameters();
         float[] values = Networks.values(parameters);
         ByteBuffer narrow = ByteBuffer.allocate(2 * values.length).order(ByteOrder.LITTLE_ENDIAN);
@@ -242,7 +242,7 @@ class FrozenBaseTest {
                 OptionalInt.empty(), 1, 1, 512, Activations.RECOMPUTED, precision, DecodingPrecision.EXACT, offload);
     }
 
-    private static Policy flat(ModelShape shape, Precision precision, FrozenSource source) {
+    private static Policy flat(TextShape shape, Precision precision, FrozenSource source) {
         return shape.open(
                 settings(precision, Offload.NONE),
                 source.values(0, shape.layout().size(), precision));
@@ -288,7 +288,7 @@ class FrozenBaseTest {
     }
 
     /** Returns what a tiny adapter adds to the log-probabilities of many tokens. */
-    private static double[] effect(ModelShape shape, FrozenSource source, Precision precision) {
+    private static double[] effect(TextShape shape, FrozenSource source, Precision precision) {
         List<int[]> rows = IntStream.range(0, 512)
                 .mapToObj(row -> IntStream.range(0, 40)
                         .map(i -> (int) (37 * new Seed(row).at(i).uniform()))

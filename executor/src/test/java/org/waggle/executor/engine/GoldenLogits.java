@@ -13,7 +13,7 @@ final class GoldenLogits {
 
     /** Log-probabilities of every token at every place are the logits less one number for each place. */
     static void assertSame(DecoderPolicy policy, int[] ids, float[] logits) {
-        int vocabulary = policy.shape().vocabulary();
+        int vocabulary = policy.shape().asText().vocabulary();
         List<int[]> everyToken = IntStream.range(0, vocabulary)
                 .mapToObj(token -> new int[] {token})
                 .toList();

@@ -33,7 +33,7 @@ final class GradientPassProcess {
     /** Tokens that a measurement is of. */
     static final long TOKENS = (MANY - FEW) * (LENGTH - 1L);
 
-    record Case(ModelShape shape, Precision precision, Activations activations) implements Serializable {}
+    record Case(TextShape shape, Precision precision, Activations activations) implements Serializable {}
 
     private GradientPassProcess() {}
 

@@ -34,7 +34,7 @@ class GuidanceTest {
 
     @ParameterizedTest
     @MethodSource(MODELS)
-    void forkedAndPeekedSlotsMatchScoringTheirWholeSequence(ModelShape shape, DecodingForm form) {
+    void forkedAndPeekedSlotsMatchScoringTheirWholeSequence(TextShape shape, DecodingForm form) {
         try (TorchPolicy policy = TorchPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32));
                 DecodingSession session = seated(policy, form)) {
             session.step(BOTH, new float[2], SETTINGS, List.of(Bias.allowing(7), Bias.allowing(8)));

@@ -31,7 +31,7 @@ class NetworkDecodingTest {
 
     private record Sample(List<Integer> tokens, List<Float> logp) {}
 
-    static List<Named<ModelShape>> shapes() {
+    static List<Named<TextShape>> shapes() {
         return List.of(
                 Named.of("qwen3.5", Networks.qwen35("")),
                 Named.of("gpt2", Networks.gpt2("'n_positions': 256,")),
@@ -41,7 +41,7 @@ class NetworkDecodingTest {
                 family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 24"));
     }
 
-    static Named<ModelShape> family(String type, String keys) {
+    static Named<TextShape> family(String type, String keys) {
         String config = """
             {'model_type': '%s', 'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 48, 'head_dim': 8,
              'num_hidden_layers': 2, 'num_attention_heads': 4, 'num_key_value_heads': 2, %s}\
@@ -56,7 +56,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void decodingMatchesScoringAndIsBatchInvariant(ModelShape shape) {
+    void decodingMatchesScoringAndIsBatchInvariant(TextShape shape) {
         try (Policy policy = open(shape.withValues(1), Precision.FLOAT32)) {
             int[] lengths = {5, 1, 16, 17, 140, 3, 31, 9, 2, 64, 7};
             List<Sample> together = decode(policy, 180, lengths);
@@ -68,7 +68,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void theProbePassesTheBatchInvarianceCheck(ModelShape shape) {
+    void theProbePassesTheBatchInvarianceCheck(TextShape shape) {
         try (Policy policy = open(shape.probe(), Precision.FLOAT32)) {
             assertThat(new BatchInvarianceCheck(policy, TOKENIZER).firstDifference())
                     .isEmpty();
@@ -77,7 +77,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void idleAndReusedSlotsDoNotChangeASample(ModelShape shape) {
+    void idleAndReusedSlotsDoNotChangeASample(TextShape shape) {
         try (Policy policy = open(shape, Precision.FLOAT32);
                 DecodingSession session = policy.session(new DecodingSpec(TOKENIZER, 16, 70));
                 DecodingSession.Prefix prefix = session.prefill(List.of(prompt(60), prompt(2)))) {
@@ -98,7 +98,7 @@ class NetworkDecodingTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void theMemoryEstimateIsTheSizeOfTheCache(ModelShape shape) {
+    void theMemoryEstimateIsTheSizeOfTheCache(TextShape shape) {
         try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decodingModel().withoutCopies();
                 ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)), false);
@@ -115,7 +115,7 @@ class NetworkDecodingTest {
 
     @Test
     void theProbeOfLargeExpertsIsSmallAndDecodes() {
-        ModelShape shape = family("qwen3_moe", "'num_experts': 16, 'moe_intermediate_size': 65536")
+        TextShape shape = family("qwen3_moe", "'num_experts': 16, 'moe_intermediate_size': 65536")
                 .getPayload();
         assertThat(shape.probe().layout().size()).isCloseTo(3L * 32 * 4096, within(10_000L));
         try (Policy policy = open(shape.probe(), Precision.FLOAT32)) {
@@ -125,7 +125,7 @@ class NetworkDecodingTest {
 
     @Test
     void theBenchmarkCountsOnlyTheExpertsThatATokenUses() {
-        ModelShape shape = family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 8")
+        TextShape shape = family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 8")
                 .getPayload();
         try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decodingModel().withoutCopies();
@@ -148,7 +148,7 @@ class NetworkDecodingTest {
 
     @Test
     void decodingUsesTheAdapter() {
-        ModelShape shape = Networks.gpt2("");
+        TextShape shape = Networks.gpt2("");
         Lora lora = new Lora(2, 4, List.of("c_attn", "c_proj"));
         float[] values = new float[(int) AdapterLayout.of(shape, lora).size()];
         IntStream.range(0, values.length)
@@ -178,7 +178,7 @@ class NetworkDecodingTest {
         }
     }
 
-    static Policy open(ModelShape shape, Precision precision) {
+    static Policy open(TextShape shape, Precision precision) {
         float[] values = Networks.values(shape.layout().parameters());
         return shape.open(
                 TestPolicies.ONE_THREAD.with(1, precision),

@@ -25,7 +25,7 @@ import org.waggle.executor.policy.WeightPieces;
 /** Scores and gradients of the general path, against the tuned path and against finite differences. */
 class NetworkPolicyTest {
     private static final double TEMPERATURE = 0.8;
-    private static final ModelShape GPT2 = Networks.gpt2("").withValues(1).withValueBias();
+    private static final TextShape GPT2 = Networks.gpt2("").withValues(1).withValueBias();
     private static final NetworkShape LLAMA = Networks.llama(TestPolicies.EVERYTHING, Networks.LLAMA);
 
     /** The roots are short enough for eager attention, and the branches long enough for fused attention. */
@@ -44,13 +44,13 @@ class NetworkPolicyTest {
         }
     }
 
-    static Stream<UnaryOperator<ModelShape>> heads() {
+    static Stream<UnaryOperator<TextShape>> heads() {
         return Stream.of(shape -> shape, shape -> shape.withValues(2).withValueBias(), shape -> shape.asClassifier(3));
     }
 
     @ParameterizedTest
     @MethodSource("heads")
-    void llamaHasTheSameScoresAndGradientsOnBothPaths(UnaryOperator<ModelShape> head) {
+    void llamaHasTheSameScoresAndGradientsOnBothPaths(UnaryOperator<TextShape> head) {
         Lora lora = new Lora(2, 3, List.of("k_proj", "o_proj", "up_proj"));
         try (Policy tuned = open(head.apply(TestPolicies.EVERYTHING), TestPolicies.ONE_THREAD);
                 Policy general = open(head.apply(LLAMA), TestPolicies.ONE_THREAD)) {
@@ -95,7 +95,7 @@ class NetworkPolicyTest {
     @ParameterizedTest
     @EnumSource(Precision.class)
     void scoringAndGradientCheckpointingChangeNoBit(Precision precision) {
-        for (ModelShape shape : List.of(GPT2, LLAMA)) {
+        for (TextShape shape : List.of(GPT2, LLAMA)) {
             Lora lora = new Lora(2, 3, List.of("c_fc", "q_proj"));
             try (Policy kept = open(shape, settings(Activations.KEPT, precision));
                     Policy recomputed = open(shape, settings(Activations.RECOMPUTED, precision))) {
@@ -195,7 +195,7 @@ class NetworkPolicyTest {
     }
 
     private static Pass pass(Policy policy, List<Parameter> trained, long size) {
-        float[][] values = IntStream.range(2, 2 + policy.shape().values())
+        float[][] values = IntStream.range(2, 2 + policy.shape().asText().values())
                 .mapToObj(NetworkPolicyTest::factors)
                 .toArray(float[][]::new);
         try (GradientAccumulator sum = policy.accumulator()) {
@@ -231,7 +231,7 @@ class NetworkPolicyTest {
                 .toArray(float[][]::new);
     }
 
-    private static Policy open(ModelShape shape, ComputeSettings settings) {
+    private static Policy open(TextShape shape, ComputeSettings settings) {
         float[] values = Networks.values(shape.layout().parameters());
         return shape.open(settings, new WeightPieces((from, length) -> values, values.length, settings.precision()));
     }

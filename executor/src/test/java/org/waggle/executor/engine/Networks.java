@@ -16,13 +16,13 @@ final class Networks {
     private Networks() {}
 
     /** A small GPT-2; the keys override or extend its configuration, each followed by a comma. */
-    static ModelShape gpt2(String keys) {
+    static TextShape gpt2(String keys) {
         String sizes = "{'vocab_size': 37, 'n_embd': 32, 'n_head': 4, 'n_layer': 2, 'n_positions': 48, ";
         return ModelConfig.read((sizes + keys + "'model_type': 'gpt2'}").replace('\'', '"'), "config.json");
     }
 
     /** A small Qwen3.5 with attention between two Gated DeltaNet layers; keys as for {@link #gpt2}. */
-    static ModelShape qwen35(String keys) {
+    static TextShape qwen35(String keys) {
         String sizes = """
                 {'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 64, 'num_hidden_layers': 3,
                  'full_attention_interval': 2, 'num_attention_heads': 2, 'num_key_value_heads': 1, 'head_dim': 16,

@@ -26,7 +26,7 @@ class RecurrentLayersTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void sharedPromptsAndPaddingChangeNeitherScoresNorGradients(int kernel) {
-        ModelShape shape = Networks.qwen35("'linear_conv_kernel_dim': %d,".formatted(kernel));
+        TextShape shape = Networks.qwen35("'linear_conv_kernel_dim': %d,".formatted(kernel));
         List<TokenBatch> singles = FAMILIES.stream()
                 .flatMap(family ->
                         family.completions().stream().map(tokens -> new Family(family.prompt(), List.of(tokens))))
@@ -75,7 +75,7 @@ class RecurrentLayersTest {
     }
 
     /** Returns the log-probabilities of all batches, and the gradient of their sum. */
-    private static Pass pass(ModelShape shape, Activations activations, List<TokenBatch> batches) {
+    private static Pass pass(TextShape shape, Activations activations, List<TokenBatch> batches) {
         ComputeSettings settings = new ComputeSettings(OptionalInt.empty(), 1, 1, 64, activations, Precision.FLOAT32);
         try (Policy policy = shape.open(
                         settings,

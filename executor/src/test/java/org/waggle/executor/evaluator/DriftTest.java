@@ -15,8 +15,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.executor.Examples;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DecoderShape;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 import org.waggle.executor.gradient.InitialLogProbs;
 import org.waggle.executor.policy.RandomWeights;
@@ -24,7 +24,7 @@ import org.waggle.executor.policy.WeightPieces;
 
 class DriftTest {
     private static final Drift DRIFT = new Drift(new MeanScore(1, 3, Examples.CHANNEL, Examples.SAMPLING));
-    private static final ModelShape SHAPE = new DecoderShape(10, 8, 8, 1, 2, 2, 4, 32, 10_000, 1e-5, false);
+    private static final TextShape SHAPE = new DecoderShape(10, 8, 8, 1, 2, 2, 4, 32, 10_000, 1e-5, false);
 
     /** Completions of 1, 2 and 3 tokens, each with probability 1 under the policy. */
     private static final ScoredGroup SCORED = Examples.scored(0, 1, 0.5);

@@ -16,10 +16,10 @@ import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.RowPadding;
 import org.waggle.executor.engine.ScriptArguments;
 import org.waggle.executor.engine.SequenceCost;
+import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
 
 class MicroBatchesTest {
@@ -91,7 +91,7 @@ class MicroBatchesTest {
 
     @Test
     void onAGpuPaddedRowsAndScoredTokensStayWithinThePlannedTokens() {
-        ModelShape shape = ModelConfig.read(
+        TextShape shape = ModelConfig.read(
                         "{\"model_type\": \"qwen3_5_text\", \"num_hidden_layers\": 1}", "config.json")
                 .withValues(1);
         ComputeSettings gpu = new ComputeSettings(OptionalInt.of(0), 1, 1, 1, Activations.KEPT, Precision.BFLOAT16);

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.executor.engine.ModelConfig;
-import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.TextShape;
 
 class LoraTargetsTest {
     private static LoraTargets of(String type) {
         return LoraTargets.of(shape(type));
     }
 
-    private static ModelShape shape(String type) {
+    private static TextShape shape(String type) {
         String config = """
                 {"model_type": "%s", "vocab_size": 8, "hidden_size": 48, "intermediate_size": 8, "num_hidden_layers": 2,
                  "num_attention_heads": 4, "max_position_embeddings": 8}""".formatted(type);

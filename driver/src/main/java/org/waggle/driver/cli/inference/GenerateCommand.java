@@ -130,10 +130,12 @@ public final class GenerateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         InferenceModel saved = precision.applyTo(choice.read(Storages.open(), source()));
-        if (saved.spec().shape() instanceof MediaShape shape) {
-            writeOutputs(outputs.formatted(saved), shape);
-            return 0;
-        }
+        return saved.spec()
+                .modality()
+                .select(text -> printTexts(saved), media -> writeOutputs(outputs.formatted(saved), media));
+    }
+
+    private int printTexts(InferenceModel saved) {
         outputs.requireNone();
         List<Problem> problems = problems();
         Optional<EnvironmentSpec> named = environment.read(new SparkOptions(), source());
@@ -160,7 +162,7 @@ public final class GenerateCommand implements Callable<Integer> {
     }
 
     /** Generates media files, using the empty prompt if none is given. */
-    private void writeOutputs(InferenceModel saved, MediaShape shape) {
+    private int writeOutputs(InferenceModel saved, MediaShape shape) {
         if (!chats.isEmpty()
                 || !system.isEmpty()
                 || environment.read(new SparkOptions(), source()).isPresent()) {
@@ -182,6 +184,7 @@ public final class GenerateCommand implements Callable<Integer> {
                 saved.open(gpu.ofThisProcess(), Runtime.getRuntime().availableProcessors())) {
             files.write(open, problems, samples, draws);
         }
+        return 0;
     }
 
     private InferenceGenerator open(InferenceModel formatted) {

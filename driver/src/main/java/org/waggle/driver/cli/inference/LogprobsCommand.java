@@ -72,9 +72,9 @@ public final class LogprobsCommand implements Callable<Integer> {
 
     private static ObjectNode scored(OpenPolicy model, JsonLine line) {
         int[] ids = line.fields().hasNonNull(IDS)
-                ? ids(line, model.spec().shape().vocabulary())
+                ? ids(line, model.spec().text().vocabulary())
                 : line.tokens(model.tokenizer());
-        int most = model.spec().shape().maxPositions();
+        int most = model.spec().text().maxPositions();
         if (ids.length < 1 || ids.length > most) {
             throw RunException.input(
                     "Invalid line %d: %d tokens (must be 1 to %d, the model's context length)",

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
 import org.apache.spark.sql.Row;
+import org.waggle.common.data.Problem;
+import org.waggle.driver.dataset.format.Fingerprint;
 import org.waggle.driver.dataset.schema.BadRow;
 
 /** Converts a Spark row from any data source to JSON. */
@@ -25,5 +27,20 @@ public interface RowDecoder extends Serializable {
     /** Returns the row's exact {@code values} and their {@code schema}; an empty object if they were not read. */
     default ObjectNode typed(Row row) {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Whether a row is valid with an empty prompt. */
+    default boolean allowsEmptyPrompts() {
+        return false;
+    }
+
+    /** Adds to a row's problem what only the source knows, such as its file name. */
+    default Problem problem(JsonNode row, Problem problem) {
+        return problem;
+    }
+
+    /** Returns what decides a problem's split and its place in the snapshot, given the fingerprint of its text. */
+    default Fingerprint question(Problem problem, Fingerprint ofText) {
+        return ofText;
     }
 }

@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.waggle.common.failure.OneLine;
-import org.waggle.driver.dataset.format.DatasetFormats;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.ColumnPath;
 import org.waggle.driver.dataset.schema.Schema;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.ReservedValues;
+import org.waggle.driver.dataset.validation.RowContent;
 import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
 /** Describes the format of a dataset and the role of each of its columns. */
 record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
-    List<String> lines(boolean hasMedia) {
+    List<String> lines(RowContent content) {
         Set<String> passedOn = Set.copyOf(sourceColumns().names());
         Map<String, List<String>> roles = new TreeMap<>();
         schema.names().forEach(name -> roles.put(name, new ArrayList<>()));
@@ -29,7 +29,7 @@ record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
                         .ifPresent(step -> roles.computeIfAbsent(step.column(), name -> new ArrayList<>())
                                 .add(step.rest().isEmpty() ? role : role + " from " + step.rest())));
         String columns = roles.entrySet().stream()
-                .filter(column -> !hasMedia || !column.getKey().isEmpty())
+                .filter(column -> content.isStored(column.getKey()))
                 .map(column -> "%s (%s)"
                         .formatted(
                                 OneLine.of(column.getKey()),
@@ -37,14 +37,7 @@ record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
                                         ? (passedOn.contains(column.getKey()) ? "passed to the reward" : "unused")
                                         : String.join(", ", column.getValue())))
                 .collect(Collectors.joining(", "));
-        return List.of("format: " + format(hasMedia), "columns: " + columns);
-    }
-
-    private String format(boolean hasMedia) {
-        if (!hasMedia) {
-            return DatasetFormats.name(schema, settings.columns());
-        }
-        return "".equals(settings.columns().get(RowTask.PROMPT)) ? "images without prompts" : "images with prompts";
+        return List.of("format: " + content.format(settings, schema), "columns: " + columns);
     }
 
     /** Rows that spell a column differently make it ambiguous in the merged schema. */

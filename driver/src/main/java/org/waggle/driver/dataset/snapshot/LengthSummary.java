@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.Row;
 import org.waggle.common.data.Split;
+import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.RequiredColumns;
 import org.waggle.driver.dataset.validation.RowStatus;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.task.Packing;
 import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
@@ -16,7 +18,7 @@ import org.waggle.executor.tokenizer.Truncation;
  *
  * @param told rows of {@link BucketFiles#TOLD}
  */
-record LengthSummary(RowTask settings, RequiredColumns needs, int contextLength, List<Row> told) {
+record LengthSummary(RowTask settings, RequiredColumns needs, ModelSpec model, List<Row> told) {
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -24,7 +26,8 @@ record LengthSummary(RowTask settings, RequiredColumns needs, int contextLength,
         addSplit(lines, RowStatus.HELD_OUT, Split.HELD_OUT, "held-out");
         if (sum(RowStatus.TOO_LONG, BucketFiles.ROWS) + sum(RowStatus.UNTRAINED, BucketFiles.ROWS) > 0
                 || (sum(RowStatus.TRAIN, BucketFiles.ROWS) > 0 && sum(RowStatus.TRAIN, BucketFiles.EXAMPLES) == 0)) {
-            lines.add(SnapshotManifest.LENGTH_LIMITS + limits());
+            lines.add(SnapshotManifest.LENGTH_LIMITS
+                    + DataRules.of(settings, needs, model).lengthLimits());
         }
         return lines;
     }
@@ -36,7 +39,13 @@ record LengthSummary(RowTask settings, RequiredColumns needs, int contextLength,
         if (truncated > 0) {
             String end = settings.truncate() == Truncation.KEEP_END && !isPacked ? "last" : "first";
             lines.add("truncated: %,d of %,d %s rows, to their %s %,d tokens%s"
-                    .formatted(truncated, rows, name, end, settings.maxTokensWithin(contextLength), promptLimit()));
+                    .formatted(
+                            truncated,
+                            rows,
+                            name,
+                            end,
+                            settings.maxTokensWithin(model.text().maxPositions()),
+                            promptLimit()));
         }
         if (isPacked && rows > 0) {
             lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens"
@@ -48,15 +57,6 @@ record LengthSummary(RowTask settings, RequiredColumns needs, int contextLength,
         return settings.preprocessing() instanceof Preprocessing.Trl rules && rules.maxPromptTokens() > 0
                 ? " and the last %,d of their prompt".formatted(rules.maxPromptTokens())
                 : "";
-    }
-
-    private String limits() {
-        int sampled = Math.max(
-                needs.consumers().train().sampledTokens(),
-                needs.consumers().heldOut().sampledTokens());
-        return (settings.maxTokens() == 0 ? "" : "task.max-tokens %d; ".formatted(settings.maxTokens()))
-                + "the model's context length " + contextLength
-                + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
     }
 
     private long sum(RowStatus fate, String column) {

@@ -20,37 +20,29 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.storage.StorageLevel;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Split;
-import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.SerializableStorage;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.decontamination.Contamination;
 import org.waggle.driver.dataset.incremental.DataIncrement;
 import org.waggle.driver.dataset.reader.ReadFailure;
-import org.waggle.driver.dataset.reader.RowDecoder;
 import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Dropped;
 import org.waggle.driver.dataset.snapshot.SnapshotManifest.Part;
-import org.waggle.driver.dataset.source.ClassLabels;
 import org.waggle.driver.dataset.source.DataFiles;
 import org.waggle.driver.dataset.source.DataOrigin;
 import org.waggle.driver.dataset.source.DataOrigins;
-import org.waggle.driver.dataset.source.FileSchemaInference;
-import org.waggle.driver.dataset.source.FileSummary;
-import org.waggle.driver.dataset.source.ImageHints;
-import org.waggle.driver.dataset.source.MediaReferences;
-import org.waggle.driver.dataset.source.MediaRows;
 import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.DataRules;
 import org.waggle.driver.dataset.validation.MisspeltColumns;
 import org.waggle.driver.dataset.validation.ObservedSchema;
 import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.RowContent;
 import org.waggle.driver.dataset.validation.RowStatus;
 import org.waggle.driver.dataset.validation.RowValidator;
 import org.waggle.driver.dataset.validation.ValidatedRows;
 import org.waggle.driver.files.CountedParquet;
 import org.waggle.driver.spark.Transfers;
-import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
-import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.Decontamination;
 import org.waggle.executor.task.HeldOut;
@@ -126,21 +118,14 @@ public record Snapshot(
     private SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
         if (settings instanceof Dataset files && !needs.consumers().phases().isEmpty()) {
             new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
-            if (needs.reply()
-                    && model != null
-                    && model.media().isPresent()
-                    && !hasMedia()
-                    && files.format() != DataFormat.IMAGES) {
-                new FileSchemaInference(storage, files.path()).requireImages(files.format());
-            }
+            rules().ifPresent(rules -> rules.requireCompletions(storage, files));
         }
         Optional<DataOrigin> heldOut = origins().heldOut(settings);
         List<DataOrigin> all =
                 Stream.concat(Stream.of(trained), heldOut.stream()).toList();
         storage.makeFolder(folder);
-        List<String> fileSummary = settings instanceof Dataset files
-                ? FileSummary.lines(storage, files, trained, heldOut, hasMedia())
-                : List.of();
+        List<String> fileSummary =
+                settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
         SnapshotManifest manifest = manifest(told(trained, heldOut, before, buckets(all), folder), all, fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
@@ -195,7 +180,7 @@ public record Snapshot(
         observed.declare(source.declared());
         RowValidator examiner = new RowValidator(
                 settings,
-                decoder(source, origin),
+                content().decoder(storage(), settings, source, origin),
                 model == null ? null : Transfers.broadcast(spark, model),
                 hadoop(),
                 needs,
@@ -205,26 +190,12 @@ public record Snapshot(
         return source.rows().mapPartitions(examiner, Encoders.row(ValidatedRows.SCHEMA));
     }
 
-    private RowDecoder decoder(Source source, DataOrigin origin) {
-        return hasMedia()
-                ? new MediaRows(
-                        source.decoder(),
-                        settings,
-                        new MediaReferences(storage(), settings),
-                        ClassLabels.ofPrompt(storage(), settings, origin))
-                : source.decoder();
+    private Optional<DataRules> rules() {
+        return Optional.ofNullable(model).map(spec -> DataRules.of(settings, needs, spec));
     }
 
-    /** Whether the completions are images or other media. */
-    private boolean hasMedia() {
-        boolean isImageFolder = settings instanceof Dataset files && files.format() == DataFormat.IMAGES;
-        if (isImageFolder && model != null && model.media().isEmpty()) {
-            throw RunException.input(
-                    "Cannot use data %s: it is a folder of images, and the model generates text (use a diffusion model)",
-                    settings.path());
-        }
-        return settings.columns().containsKey(RowTask.COMPLETION)
-                && (model == null ? isImageFolder : model.media().isPresent());
+    private RowContent content() {
+        return rules().map(DataRules::content).orElseGet(() -> RowContent.of(settings));
     }
 
     private List<Row> written(org.apache.spark.sql.Dataset<Row> rows, int buckets, Path folder) {
@@ -241,7 +212,7 @@ public record Snapshot(
         for (Split split : Split.values()) {
             Packing packing = settings.preprocessing().packingOf(split);
             if (packing != Packing.NONE && model != null && needs.reply()) {
-                int longest = settings.maxTokensWithin(model.shape().maxPositions());
+                int longest = settings.maxTokensWithin(model.text().maxPositions());
                 packers.put(
                         split == Split.TRAIN ? RowStatus.TRAIN : RowStatus.HELD_OUT,
                         new Packer(packing, settings.maxTokens(), longest));
@@ -282,27 +253,17 @@ public record Snapshot(
                 absent,
                 Stream.of(
                                 fileSummary,
-                                columns.lines(hasMedia()),
+                                columns.lines(content()),
                                 lengths(told),
                                 observed.hintLines(settings, needs, storage()),
-                                imageHints())
+                                rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
                         .flatMap(List::stream)
                         .toList(),
                 columns.sourceColumns());
     }
 
-    private List<String> imageHints() {
-        return settings instanceof Dataset files
-                        && model != null
-                        && model.media().filter(MediaShape::readsPrompts).isPresent()
-                ? ImageHints.lines(storage(), files)
-                : List.of();
-    }
-
     private List<String> lengths(List<Row> told) {
-        return model == null
-                ? List.of()
-                : new LengthSummary(settings, needs, model.shape().maxPositions(), told).lines();
+        return model == null ? List.of() : new LengthSummary(settings, needs, model, told).lines();
     }
 
     private List<Dropped> dropped(List<Row> told) {

@@ -83,6 +83,7 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
     }
 
     /** In an image folder, names a problem after its file, and gives rewards the other columns as text. */
+    @Override
     public Problem problem(JsonNode row, Problem problem) {
         if (!isFolder()) {
             return problem;
@@ -106,8 +107,14 @@ public record MediaRows(RowDecoder decoder, RowTask settings, MediaReferences re
                 extra);
     }
 
-    /** Returns what decides a problem's split and its place in the snapshot: its prompt together with its media. */
-    public Fingerprint question(Problem problem) {
+    @Override
+    public boolean allowsEmptyPrompts() {
+        return true;
+    }
+
+    /** Identifies a problem by its prompt together with its media. */
+    @Override
+    public Fingerprint question(Problem problem, Fingerprint ofText) {
         String media = references.name(problem.extra().getOrDefault(RowTask.COMPLETION, ""));
         return Fingerprint.of(Fingerprint.question(problem.prompt()).name() + media);
     }

@@ -19,7 +19,7 @@ import org.waggle.executor.tokenizer.LengthLimit;
 import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** Applies the length limits to the rows of one split. */
+/** Applies a text model's length limits to the rows of one split. */
 record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Split split) {
 
     /**
@@ -35,8 +35,7 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
         boolean truncates = settings.truncate() != Truncation.NONE;
         long characters = ProblemLength.characters(problem);
         if (!truncates
-                && model.media().isEmpty()
-                && !model.shape().isEncoder()
+                && !model.isEncoder()
                 && characters
                         > ProblemLength.mostCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
             String most = settings.maxTokens() == 0
@@ -58,7 +57,7 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
 
     /** Checks the sequences of a problem, and stores them with it. */
     Result of(Problem problem, List<MaskedTokens> whole) throws BadRow {
-        int vocabulary = model.shape().vocabulary();
+        int vocabulary = model.text().vocabulary();
         if (whole.stream().flatMapToInt(each -> IntStream.of(each.ids())).anyMatch(id -> id < 0 || id >= vocabulary)) {
             throw new BadRow("a token id is outside the model's vocabulary of %,d", vocabulary);
         }
@@ -130,18 +129,26 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
     }
 
     private String excess(int rowTokens, int contextTokens) {
-        if (rowTokens > settings.maxTokensWithin(Integer.MAX_VALUE)) {
-            return "%d tokens (must be at most max-tokens %d".formatted(rowTokens, settings.maxTokens());
+        String ofRow = rowExcess(settings, rowTokens);
+        if (!ofRow.isEmpty()) {
+            return ofRow;
         }
-        int context = model.shape().maxPositions();
+        int context = model.text().maxPositions();
         return contextTokens <= context
                 ? ""
                 : "%d tokens with its completion (must be at most the model's context length %d"
                         .formatted(contextTokens, context);
     }
 
+    /** Returns the {@link Result#excess} over the task's own limit. */
+    static String rowExcess(RowTask settings, int tokens) {
+        return tokens > settings.maxTokensWithin(Integer.MAX_VALUE)
+                ? "%d tokens (must be at most max-tokens %d".formatted(tokens, settings.maxTokens())
+                : "";
+    }
+
     private int limit() {
-        return settings.maxTokensWithin(model.shape().maxPositions());
+        return settings.maxTokensWithin(model.text().maxPositions());
     }
 
     private int sampled() {

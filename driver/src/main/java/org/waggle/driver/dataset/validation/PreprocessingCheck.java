@@ -13,8 +13,11 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
-/** Refuses truncation and preprocessing settings that the readers of a dataset cannot honor. */
-public record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec model) {
+/** Refuses truncation and preprocessing settings that the readers of a text dataset cannot honor. */
+record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec model) {
+    static final String CANNOT_TRUNCATE =
+            "episodes, labelled completions and image prompts cannot be truncated (remove it, or raise task.max-tokens)";
+    static final String ONLY_TEXT = "trl reads only text, directly for sft, pairs and rl phases (use standard)";
 
     /**
      * Checks the settings.
@@ -22,29 +25,22 @@ public record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelS
      * @param task the dataset, or a task derived from it
      * @throws RunException if one cannot be honored
      */
-    public void require(Task task) {
-        boolean isText = model.media().isEmpty() && !needs.label();
+    void require(Task task) {
         if (settings.truncate() != Truncation.NONE) {
             require(
-                    !model.shape().isEncoder(),
+                    !model.isEncoder(),
                     "truncate",
                     "an encoder needs its special tokens (set the model's key truncate instead)");
-            require(
-                    isText && !needs.consumers().openEpisodes(),
-                    "truncate",
-                    "episodes, labelled completions and image prompts cannot be truncated (remove it, or raise task.max-tokens)");
+            require(!needs.label() && !needs.consumers().openEpisodes(), "truncate", CANNOT_TRUNCATE);
         }
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
-            require(
-                    isText && task instanceof RowTask,
-                    "preprocessing",
-                    "trl reads only text, directly for sft, pairs and rl phases (use standard)");
+            require(!needs.label() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
             requireOneReading();
             require(
                     rules.maxPromptTokens() == 0
                             || (!needs.reply()
                                     && needs.consumers().sampledTokens(Split.TRAIN) == 0
-                                    && model.shape().hasLmHead()),
+                                    && !model.isClassifier()),
                     "preprocessing.max-prompt-tokens",
                     "it is for a policy's preference pairs (set task.max-tokens and task.truncate)");
             require(
@@ -90,7 +86,7 @@ public record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelS
                 "only SFT rows that are not sampled from can be packed (remove it)");
     }
 
-    private static void require(boolean condition, String key, String reason) {
+    static void require(boolean condition, String key, String reason) {
         if (!condition) {
             throw RunException.input("Cannot apply task.%s: %s", key, reason);
         }

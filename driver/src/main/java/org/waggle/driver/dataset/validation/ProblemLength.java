@@ -8,7 +8,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.gradient.CompletionEncoder;
-import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.RowTask;
@@ -32,14 +31,6 @@ record ProblemLength(int prompt, int total) {
         CompletionEncoder replies = new CompletionEncoder(TokenizerCache.prompts(model));
         replies.prompts().validate(problem);
         int prompt = replies.prompts().tokens(problem).length;
-        if (model.shape() instanceof MediaShape media) {
-            int[] tokens = replies.prompts().tokens(problem);
-            media.validate(tokens);
-            if (problem.extra().containsKey(RowTask.COMPLETION)) {
-                media.demonstration(tokens, settings.demonstration(problem, ANY), ANY);
-            }
-            return new ProblemLength(prompt, prompt);
-        }
         List<TrainingSequence> sequences = new ArrayList<>();
         if (problem.extra().containsKey(RowTask.COMPLETION)) {
             sequences.add(replies.conversation(problem, settings.demonstration(problem, ANY)));
@@ -68,11 +59,6 @@ record ProblemLength(int prompt, int total) {
 
     /** Returns the length with the reference answer as the completion, which SFT uses where a row has no other. */
     ProblemLength withAnswer(ModelSpec model, Problem problem) {
-        if (model.media().isPresent()) {
-            throw RunException.input(
-                    "Missing value: completion (SFT needs the column with the %s data in task.columns)",
-                    model.mediaType());
-        }
         int tokens = new CompletionEncoder(TokenizerCache.prompts(model))
                 .conversation(problem, problem.answer())
                 .totalLength();

@@ -14,7 +14,6 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.driver.dataset.format.RenderedChat;
 import org.waggle.driver.dataset.format.RowMessages;
 import org.waggle.driver.dataset.schema.RowValues;
-import org.waggle.executor.policy.MediaShape;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.prompt.PromptInspection;
@@ -23,7 +22,7 @@ import org.waggle.executor.task.Table;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /**
- * Finds the {@link RowHint}s of a training row.
+ * Finds the {@link RowHint}s of a text model's training row.
  *
  * @param hasStructArguments whether the table stores tool call arguments as a struct
  */
@@ -36,24 +35,8 @@ record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, b
             ReservedExtra.CHOSEN,
             ReservedExtra.REJECTED);
 
-    /** Returns the text of each hint that applies. */
+    /** Returns the detail of each hint that applies. */
     Map<RowHint, String> of(Problem read) {
-        Map<RowHint, String> found =
-                model.media().map(media -> ofMedia(media, read)).orElseGet(() -> ofText(read));
-        found.replaceAll((hint, detail) -> hint.text(detail, model.name()));
-        return found;
-    }
-
-    /** Such a model has no chat template, and may have no tokenizer. */
-    private static Map<RowHint, String> ofMedia(MediaShape media, Problem read) {
-        Map<RowHint, String> found = new EnumMap<>(RowHint.class);
-        if (media.readsPrompts() && read.prompt().isBlank()) {
-            found.put(RowHint.EMPTY_PROMPT, "");
-        }
-        return found;
-    }
-
-    private Map<RowHint, String> ofText(Problem read) {
         PromptInspection prompts = new PromptInspection(TokenizerCache.prompts(model));
         // An episode always starts from messages.
         Problem problem = needs.consumers().openEpisodes()

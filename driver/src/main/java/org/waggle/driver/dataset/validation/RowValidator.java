@@ -2,8 +2,10 @@ package org.waggle.driver.dataset.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -27,7 +29,6 @@ import org.waggle.driver.dataset.reader.RowLocation;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.driver.dataset.schema.RowValues;
 import org.waggle.driver.dataset.schema.Schema;
-import org.waggle.driver.dataset.source.MediaRows;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.task.BadRowAction;
@@ -77,8 +78,12 @@ public record RowValidator(
                 && !heldOut
                 && !needs.consumers().phases().isEmpty()
                 && ValidatedRows.fate(examined).isKept()) {
-            RowInspection inspection = new RowInspection(settings, needs, model.value(), decoder.hasStructArguments());
-            hints.add(inspection.of(ValidatedRows.problem(examined)), place);
+            ModelSpec spec = model.value();
+            Map<RowHint, String> texts = new EnumMap<>(RowHint.class);
+            DataRules.of(settings, needs, spec)
+                    .rowHints(ValidatedRows.problem(examined), decoder)
+                    .forEach((hint, detail) -> texts.put(hint, hint.text(detail, spec.name())));
+            hints.add(texts, place);
         }
         return examined;
     }
@@ -104,10 +109,8 @@ public record RowValidator(
         Problem problem = ValidatedRows.identified(read(row, typed));
         // Rows of token ids have no text to tell them apart.
         Fingerprint question = trl().isPresent() ? Fingerprint.of(problem.id()) : ValidatedRows.question(problem);
-        if (decoder instanceof MediaRows media) {
-            problem = media.problem(row, problem);
-            question = media.question(problem);
-        }
+        problem = decoder.problem(row, problem);
+        question = decoder.question(problem, question);
         if (needs.consumers().identifyByRow()
                 || (opensEpisodes && problem.prompt().isBlank())) {
             question = Fingerprint.of(
@@ -157,7 +160,7 @@ public record RowValidator(
         boolean hasTemplate = model == null || readsConversations(model.value());
         boolean opensEpisodes = needs.consumers().openEpisodes();
         RowProblem reader =
-                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder instanceof MediaRows);
+                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder.allowsEmptyPrompts());
         if (model != null && !opensEpisodes) {
             reader = reader.continuing(model.value().prompts());
         }
@@ -167,7 +170,7 @@ public record RowValidator(
 
     /** An encoder needs no chat template: it reads a transcript. */
     private static boolean readsConversations(ModelSpec spec) {
-        return spec.prompts() instanceof PromptRecipe.Chat || spec.shape().isEncoder();
+        return spec.prompts() instanceof PromptRecipe.Chat || spec.isEncoder();
     }
 
     private RowStatus trainingFate(Problem problem) {
@@ -182,10 +185,11 @@ public record RowValidator(
         if (model == null) {
             return new LengthCheck.Result(problem, "", true);
         }
-        LengthCheck check = new LengthCheck(settings, needs, model.value(), split);
         List<MaskedTokens> sequences =
                 trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
-        return sequences.isEmpty() ? check.of(problem) : check.of(problem, sequences);
+        return sequences.isEmpty()
+                ? DataRules.of(settings, needs, model.value()).fit(problem, split)
+                : new LengthCheck(settings, needs, model.value(), split).of(problem, sequences);
     }
 
     private Fingerprint sortKey(JsonNode row, Fingerprint question) throws BadRow {

@@ -30,16 +30,15 @@ public final class FrozenFiles {
     static List<ChecksummedFile> write(
             ModelSpec model, Storage storage, Path root, String prefix, Function<String, TensorDtypes> dtypes) {
         List<ChecksummedFile> written = new ArrayList<>();
-        model.media()
-                .ifPresent(shape -> shape.frozen().forEach((file, frozen) -> {
-                    List<TensorSpec> tensors = dtypes.apply(file).tensors(frozen.parameters());
-                    WeightStream values = new WeightStream(frozen.weights(), frozen.parameters());
-                    try (WeightFilesWriter writer = WeightFilesWriter.create(
-                            storage, root, prefix + file, tensors, WeightFilesWriter.LARGEST_FILE_BYTES)) {
-                        tensors.forEach(tensor -> values.copy(tensor, writer));
-                        written.addAll(writer.finish());
-                    }
-                }));
+        model.modality().frozen().forEach((file, frozen) -> {
+            List<TensorSpec> tensors = dtypes.apply(file).tensors(frozen.parameters());
+            WeightStream values = new WeightStream(frozen.weights(), frozen.parameters());
+            try (WeightFilesWriter writer = WeightFilesWriter.create(
+                    storage, root, prefix + file, tensors, WeightFilesWriter.LARGEST_FILE_BYTES)) {
+                tensors.forEach(tensor -> values.copy(tensor, writer));
+                written.addAll(writer.finish());
+            }
+        });
         return written;
     }
 }

@@ -101,7 +101,7 @@ public record ModelExport(Storage storage, Path folder, ExportDtype dtype, Conte
     private static Map<String, byte[]> smallFiles(ModelSpec spec, Function<String, TensorDtypes> dtypes) {
         Map<String, byte[]> files = new TreeMap<>(ModelFolder.whole(spec));
         List<String> weightFiles = new ArrayList<>(List.of(spec.weightsFile()));
-        spec.media().ifPresent(shape -> weightFiles.addAll(shape.frozen().keySet()));
+        weightFiles.addAll(spec.modality().frozen().keySet());
         for (String file : weightFiles) {
             TensorDtypes written = dtypes.apply(file);
             if (written.main() != Dtype.F32) {

@@ -35,9 +35,7 @@ record OriginalModel(Model model) {
 
     /** Returns the dtypes of a weight file, given its path in an export. */
     TensorDtypes dtypes(String file) {
-        return model.spec()
-                .media()
-                .map(shape -> shape.frozen().get(file))
+        return Optional.ofNullable(model.spec().modality().frozen().get(file))
                 .map(frozen -> TensorDtypes.of(frozen.parameters(), frozen.weights()))
                 .orElseGet(() -> TensorDtypes.of(model.spec().shape().layout().parameters(), model.base()));
     }

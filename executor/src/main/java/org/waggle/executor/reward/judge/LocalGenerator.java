@@ -26,7 +26,7 @@ record LocalGenerator(JudgeModel model) implements TextGenerator {
         List<List<GenerationResponse>> replies = new ArrayList<>();
         List<Sampler.Request> requests = new ArrayList<>();
         List<Integer> places = new ArrayList<>();
-        int positions = policy.spec().shape().maxPositions();
+        int positions = policy.spec().text().maxPositions();
         for (GenerationRequest question : questions) {
             Problem problem = new Problem("question", question.text(), "", Map.of());
             int[] tokens = policy.prompts().tokens(problem);

@@ -186,12 +186,12 @@ public record ModelReward(
     @Override
     public void validate(ModelSpec spec) {
         ScoreHead.of(this, spec);
-        if (spec.shape().isEncoder() && !separator.isEmpty()) {
+        if (spec.isEncoder() && !separator.isEmpty()) {
             throw RunException.input(
                     "Invalid separator: reward model %s is an encoder, which scores only whole texts (remove the key, or use a decoder as a process reward model)",
                     model);
         }
-        if (!spec.shape().isEncoder() && (truncate || input != EncoderInput.AUTO)) {
+        if (!spec.isEncoder() && (truncate || input != EncoderInput.AUTO)) {
             throw RunException.input(
                     "Invalid %s: reward model %s is a decoder (remove the key: it applies only to encoders, such as BERT)",
                     truncate ? "truncate" : "input", model);

@@ -26,7 +26,7 @@ public record PrefixScores(ModelReward reward) implements Serializable {
      */
     public void requireReads(ModelSpec policy, Storage storage) {
         ModelSpec spec = model().read(storage).spec();
-        if (spec.shape().isEncoder() || !TokenizerCache.haveSameVocabulary(spec, policy)) {
+        if (spec.isEncoder() || !TokenizerCache.haveSameVocabulary(spec, policy)) {
             throw RunException.input(
                     "Invalid initial-critic: reward model %s cannot read the policy's tokens (must be a decoder with"
                             + " the same vocabulary)",
@@ -44,7 +44,7 @@ public record PrefixScores(ModelReward reward) implements Serializable {
             JudgeModel.requireFits(
                     sequences,
                     "the initial critic " + reward.model(),
-                    open.spec().shape());
+                    open.spec().text());
             ScoreHead head = ScoreHead.of(reward, open.spec());
             float[][][] logits = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(open.policy(), sequences);
             return Stream.of(logits).map(sequence -> scores(head, sequence)).toArray(float[][]::new);

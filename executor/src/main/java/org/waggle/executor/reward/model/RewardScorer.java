@@ -39,7 +39,7 @@ final class RewardScorer {
         this.head = ScoreHead.of(reward, model.spec());
         ClassifierConfig config = ClassifierConfig.of(model.spec().files()).withInput(reward.input());
         this.pooling = new Pooling(config.padding());
-        this.prompts = model.spec().shape().isEncoder()
+        this.prompts = model.spec().isEncoder()
                 ? model.prompts()
                         .encoded(TokenizerCache.encoderFormat(
                                 model.spec(), reward.truncate() ? config.truncating() : config))
@@ -74,7 +74,7 @@ final class RewardScorer {
         List<TrainingSequence> sequences = sequences(problem, completions);
         float[][][] values =
                 new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).withHiddenStates(model.policy(), sequences);
-        int labels = model.spec().shape().values();
+        int labels = model.spec().text().values();
         return IntStream.range(0, values.length)
                 .mapToObj(i -> logits(values[i], ends(sequences.get(i).tokens(), completions.get(i)))
                         .get(0))
@@ -88,7 +88,7 @@ final class RewardScorer {
         List<TrainingSequence> sequences =
                 completions.stream().map(text -> replies.reply(problem, text)).toList();
         JudgeModel.requireFits(
-                sequences, "reward model " + reward.model(), model.spec().shape());
+                sequences, "reward model " + reward.model(), model.spec().text());
         return sequences;
     }
 

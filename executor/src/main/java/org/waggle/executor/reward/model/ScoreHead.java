@@ -26,7 +26,7 @@ record ScoreHead(OptionalInt label, Heads heads, boolean isSoftmax) {
      */
     static ScoreHead of(ModelReward reward, ModelSpec spec) {
         ClassifierConfig config = ClassifierConfig.of(spec.files());
-        List<String> names = config.labels(spec.shape().values());
+        List<String> names = config.labels(spec.text().values());
         if (reward.label().isEmpty() && reward.heads() == Heads.AUTO && names.size() > 1 && !config.isEnsemble()) {
             throw RunException.input(
                     "Missing value: label of reward model %s (it has the labels %s; set the one to reward, such as label: %s)",

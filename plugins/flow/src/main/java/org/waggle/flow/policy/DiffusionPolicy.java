@@ -4,12 +4,10 @@ import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
-import org.waggle.common.spi.Generator;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.DeviceValues;
 import org.waggle.executor.engine.GradientAccumulator;
@@ -24,6 +22,7 @@ import org.waggle.executor.engine.TokenLoss;
 import org.waggle.executor.engine.TokenScores;
 import org.waggle.executor.engine.TorchModule;
 import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.policy.GeneratorSpec;
 import org.waggle.flow.denoise.Denoiser;
 import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.denoise.DenoisingSession;
@@ -51,11 +50,6 @@ final class DiffusionPolicy implements Policy, Denoiser {
     public float[][] latentGradients(List<DenoiserInput> queries, float[][] gradients) {
         GuidedBatch batch = new GuidedBatch(shape, settings, queries);
         return batch.latentGradients(network.inputGradient(batch.inputs(), batch.rowGradients(gradients)));
-    }
-
-    @Override
-    public Optional<Generator> generator(int slots) {
-        return Optional.of(session(slots));
     }
 
     private DenoisingSession session(int slots) {
@@ -102,6 +96,9 @@ final class DiffusionPolicy implements Policy, Denoiser {
 
     @Override
     public <S> S session(SessionSpec<S> spec) {
+        if (spec instanceof GeneratorSpec generator) {
+            return spec.type().cast(session(generator.slots()));
+        }
         throw RunException.input("Cannot decode text: the model generates %s", shape.mediaType());
     }
 

@@ -20,6 +20,7 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelChoice;
 import org.waggle.executor.model.QuantizedModels;
 import org.waggle.executor.model.RunFolders;
+import org.waggle.executor.policy.ModelSpec;
 import org.waggle.flow.policy.DiffusionShape;
 import org.waggle.flow.schedule.Level;
 import org.waggle.flow.schedule.Scheduler;
@@ -33,6 +34,25 @@ class StableDiffusionFolderTest {
 
     private static DiffusionShape shape(Model model) {
         return (DiffusionShape) model.spec().shape();
+    }
+
+    @Test
+    void whatOnlyTextModelsHaveIsRefused() throws IOException {
+        ModelSpec spec = TinyPipeline.create(root).open().spec();
+
+        assertThatThrownBy(spec::text).hasMessageContainingAll("generates image/png", "waggle generate --out");
+        assertThatThrownBy(() -> spec.modality().asClassifier(1))
+                .hasMessage("Cannot train a reward model from a model that generates image/png");
+        assertThatThrownBy(() -> QuantizedModels.spec(spec, Quantization.NF4))
+                .hasMessageContaining("only language and reward models can be quantized");
+    }
+
+    @Test
+    void trainingOnAGpuHasAWarning() throws IOException {
+        assertThat(TinyPipeline.create(root).open().spec().modality().gpuWarnings())
+                .singleElement()
+                .asString()
+                .contains("not bitwise reproducible");
     }
 
     @Test

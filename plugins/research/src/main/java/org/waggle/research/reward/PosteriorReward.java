@@ -168,7 +168,7 @@ public record PosteriorReward(
 
     @Override
     public void validate(ModelSpec spec) {
-        if (spec.shape().isEncoder()) {
+        if (spec.isEncoder()) {
             throw RunException.input(
                     "Invalid model: %s is an encoder (must be a decoder, whose hidden states can be read)",
                     scorer().model());

@@ -81,7 +81,7 @@ public record ValueReward(
                                 .orElseThrow()));
         List<TrainingSequence> sequences =
                 texts.stream().map(text -> after(shared, text)).toList();
-        JudgeModel.requireFits(sequences, "value model " + model, open.spec().shape());
+        JudgeModel.requireFits(sequences, "value model " + model, open.spec().text());
         float[][][] values = new SequenceValues(JudgeModel.MICRO_BATCH_TOKENS).of(open.policy(), sequences);
         return Scores.of(Stream.of(values)
                 .mapToDouble(each -> Logistic.sigmoid(each[0][each[0].length - 1]))
@@ -128,7 +128,7 @@ public record ValueReward(
 
     @Override
     public void validate(ModelSpec spec) {
-        if (spec.shape().isEncoder() || spec.shape().values() != 1) {
+        if (spec.isEncoder() || spec.text().values() != 1) {
             throw RunException.input(
                     "Cannot use %s as a value model: it must be a decoder with one output (train one with the method"
                             + " vas, or set type: model)",

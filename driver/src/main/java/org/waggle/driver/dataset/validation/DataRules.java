@@ -1,0 +1,61 @@
+package org.waggle.driver.dataset.validation;
+
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/** How a dataset is read and validated for a text or a media model. */
+public sealed interface DataRules permits TextDataRules, MediaDataRules {
+    /** Returns the rules for a dataset, the recipe's requirements on its rows, and the model that reads them. */
+    static DataRules of(RowTask settings, RequiredColumns needs, ModelSpec model) {
+        return model.modality()
+                .select(
+                        text -> new TextDataRules(settings, needs, model),
+                        media -> new MediaDataRules(settings, needs, model, media));
+    }
+
+    /**
+     * Validates the truncation and preprocessing settings for the dataset, or a task derived from it.
+     *
+     * @throws RunException if one cannot be honored
+     */
+    void requirePreprocessing(Task task);
+
+    /**
+     * Returns what the rows hold.
+     *
+     * @throws RunException if the model cannot use the dataset's format
+     */
+    RowContent content();
+
+    /**
+     * Validates the training files before their rows are read.
+     *
+     * @throws RunException if they cannot hold what the phases need
+     */
+    void requireCompletions(Storage storage, Dataset files);
+
+    /** Returns hints about the dataset's files. */
+    List<String> fileHints(Storage storage);
+
+    /** Describes the limits above which a row is too long. */
+    String lengthLimits();
+
+    /**
+     * Tokenizes a problem, and applies the length limits.
+     *
+     * @throws RunException if the model cannot represent it
+     */
+    LengthCheck.Result fit(Problem problem, Split split);
+
+    /** Returns the hints that apply to a training row, each with its detail. */
+    Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder);
+}

@@ -1,0 +1,78 @@
+package org.waggle.driver.dataset.validation;
+
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.source.FileSchemaInference;
+import org.waggle.driver.dataset.source.ImageHints;
+import org.waggle.executor.policy.MediaShape;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import org.waggle.executor.prompt.Prompts;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.Preprocessing;
+import org.waggle.executor.task.RowTask;
+import org.waggle.executor.tokenizer.Truncation;
+
+/** The rows of a media model have a short prompt and, for SFT, an example that the model can read. */
+record MediaDataRules(RowTask settings, RequiredColumns needs, ModelSpec model, MediaShape shape) implements DataRules {
+    @Override
+    public void requirePreprocessing(Task task) {
+        PreprocessingCheck.require(
+                settings.truncate() == Truncation.NONE, "truncate", PreprocessingCheck.CANNOT_TRUNCATE);
+        PreprocessingCheck.require(
+                !(settings.preprocessing() instanceof Preprocessing.Trl),
+                "preprocessing",
+                PreprocessingCheck.ONLY_TEXT);
+    }
+
+    @Override
+    public RowContent content() {
+        return RowContent.ofMedia(settings);
+    }
+
+    @Override
+    public void requireCompletions(Storage storage, Dataset files) {
+        if (needs.reply() && !files.columns().containsKey(RowTask.COMPLETION) && !RowContent.isImageFolder(files)) {
+            new FileSchemaInference(storage, files.path()).requireImages(files.format());
+        }
+    }
+
+    @Override
+    public List<String> fileHints(Storage storage) {
+        return settings instanceof Dataset files && shape.readsPrompts() ? ImageHints.lines(storage, files) : List.of();
+    }
+
+    @Override
+    public String lengthLimits() {
+        return "task.max-tokens " + settings.maxTokens();
+    }
+
+    @Override
+    public LengthCheck.Result fit(Problem problem, Split split) {
+        Prompts prompts = TokenizerCache.prompts(model);
+        prompts.validate(problem);
+        int[] tokens = prompts.tokens(problem);
+        shape.validate(tokens);
+        if (problem.extra().containsKey(RowTask.COMPLETION)) {
+            Seed any = new Seed(0);
+            shape.demonstration(tokens, settings.demonstration(problem, any), any);
+        } else if (split == Split.TRAIN && needs.reply()) {
+            throw RunException.input(
+                    "Missing value: completion (SFT needs the column with the %s data in task.columns)",
+                    shape.mediaType());
+        }
+        return new LengthCheck.Result(problem, LengthCheck.rowExcess(settings, tokens.length), true);
+    }
+
+    @Override
+    public Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder) {
+        return shape.readsPrompts() && problem.prompt().isBlank() ? Map.of(RowHint.EMPTY_PROMPT, "") : Map.of();
+    }
+}

@@ -1,0 +1,95 @@
+package org.waggle.driver.dataset.validation;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.format.DatasetFormats;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.schema.Schema;
+import org.waggle.driver.dataset.source.ClassLabels;
+import org.waggle.driver.dataset.source.DataOrigin;
+import org.waggle.driver.dataset.source.FileSummary;
+import org.waggle.driver.dataset.source.MediaReferences;
+import org.waggle.driver.dataset.source.MediaRows;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.executor.task.DataFormat;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/** What the rows of a dataset hold. */
+public enum RowContent {
+    /** Only text, as in the prompts for any model. */
+    TEXT {
+        @Override
+        public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
+            return source.decoder();
+        }
+
+        @Override
+        public List<String> files(Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
+            return FileSummary.lines(storage, settings, train, heldOut);
+        }
+
+        @Override
+        public String format(RowTask settings, Schema schema) {
+            return DatasetFormats.name(schema, settings.columns());
+        }
+
+        @Override
+        public boolean isStored(String column) {
+            return true;
+        }
+    },
+    /** Images or other media as completions. */
+    MEDIA {
+        @Override
+        public RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin) {
+            return new MediaRows(
+                    source.decoder(),
+                    settings,
+                    new MediaReferences(storage, settings),
+                    ClassLabels.ofPrompt(storage, settings, origin));
+        }
+
+        @Override
+        public List<String> files(Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut) {
+            return FileSummary.lines(storage, settings, train, heldOut, true);
+        }
+
+        @Override
+        public String format(RowTask settings, Schema schema) {
+            return "".equals(settings.columns().get(RowTask.PROMPT)) ? "images without prompts" : "images with prompts";
+        }
+
+        @Override
+        public boolean isStored(String column) {
+            return !column.isEmpty();
+        }
+    };
+
+    /** Returns the content of a dataset that is read without a model. */
+    public static RowContent of(RowTask settings) {
+        return isImageFolder(settings) ? ofMedia(settings) : TEXT;
+    }
+
+    static RowContent ofMedia(RowTask settings) {
+        return settings.columns().containsKey(RowTask.COMPLETION) ? MEDIA : TEXT;
+    }
+
+    static boolean isImageFolder(RowTask settings) {
+        return settings instanceof Dataset files && files.format() == DataFormat.IMAGES;
+    }
+
+    /** Returns the decoder of a source's rows. */
+    public abstract RowDecoder decoder(Storage storage, RowTask settings, Source source, DataOrigin origin);
+
+    /** Lists the files that are trained on, held out and skipped. */
+    public abstract List<String> files(
+            Storage storage, Dataset settings, DataOrigin train, Optional<DataOrigin> heldOut);
+
+    /** Names the dataset's format for the user. */
+    public abstract String format(RowTask settings, Schema schema);
+
+    /** Returns whether a column comes from the data, and was not added by the decoder. */
+    public abstract boolean isStored(String column);
+}

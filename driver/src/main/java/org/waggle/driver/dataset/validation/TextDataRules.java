@@ -1,0 +1,61 @@
+package org.waggle.driver.dataset.validation;
+
+import java.util.List;
+import java.util.Map;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.Task;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.task.Dataset;
+import org.waggle.executor.task.RowTask;
+
+/** The rows of a text model must fit its chat template and its context length. */
+record TextDataRules(RowTask settings, RequiredColumns needs, ModelSpec model) implements DataRules {
+    @Override
+    public void requirePreprocessing(Task task) {
+        new PreprocessingCheck(settings, needs, model).require(task);
+    }
+
+    @Override
+    public RowContent content() {
+        if (RowContent.isImageFolder(settings)) {
+            throw RunException.input(
+                    "Cannot use data %s: it is a folder of images, and the model generates text (use a diffusion model)",
+                    settings.path());
+        }
+        return RowContent.TEXT;
+    }
+
+    @Override
+    public void requireCompletions(Storage storage, Dataset files) {
+        // Each row is checked on its own, since its answer can serve as its completion.
+    }
+
+    @Override
+    public List<String> fileHints(Storage storage) {
+        return List.of();
+    }
+
+    @Override
+    public String lengthLimits() {
+        int sampled = Math.max(
+                needs.consumers().train().sampledTokens(),
+                needs.consumers().heldOut().sampledTokens());
+        return (settings.maxTokens() == 0 ? "" : "task.max-tokens %d; ".formatted(settings.maxTokens()))
+                + "the model's context length " + model.text().maxPositions()
+                + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
+    }
+
+    @Override
+    public LengthCheck.Result fit(Problem problem, Split split) {
+        return new LengthCheck(settings, needs, model, split).of(problem);
+    }
+
+    @Override
+    public Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder) {
+        return new RowInspection(settings, needs, model, decoder.hasStructArguments()).of(problem);
+    }
+}

@@ -1,0 +1,32 @@
+package org.waggle.driver.memory;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.recipe.Offload;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.policy.ModelSpec;
+
+/** The parts of a {@link MemoryPlan} in which text and media models differ. */
+sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
+    static MemoryRules of(ModelSpec model) {
+        return model.modality().select(TextMemoryRules::new, MediaMemoryRules::new);
+    }
+
+    /** Returns the weights that each version of the trained model holds. */
+    WeightMemory.Version version(WeightMemory weights);
+
+    /** Bounds the bytes of frozen matrices that a lane has expanded at once. */
+    double expanded(WeightMemory weights, Activations activations);
+
+    /** Returns the memory of sampling, given the tokens of the longest prompt with its completion. */
+    List<MemoryPart> generation(MemoryPlan plan, int slots, int tokens);
+
+    /** Returns the memory of a forward and backward pass on a CPU. */
+    List<MemoryPart> cpuMicroBatch(MemoryPlan plan);
+
+    /** Returns the most slots that plain sampling of so many completions can use. */
+    long usableSlots(long completions);
+
+    /** Returns why a trained model cannot be offloaded in this way. */
+    Optional<String> objection(Offload offload, ModelSpec model);
+}

@@ -1,0 +1,58 @@
+package org.waggle.executor.engine;
+
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.architecture.ModelDefinition;
+
+/** The shape of a model that reads tokens: a language model or a classifier. */
+public interface TextShape extends ModelShape, ModelDefinition {
+    /** Returns the number of token ids. */
+    int vocabulary();
+
+    /** Returns the width of the hidden states that the heads read. */
+    int hidden();
+
+    /** Returns the context length in tokens. */
+    int maxPositions();
+
+    /** Returns whether the model can generate; a classifier cannot. */
+    boolean hasLmHead();
+
+    /** Returns whether the LM head shares the weights of the embeddings. */
+    boolean tiedEmbeddings();
+
+    /** Returns the name of the embeddings if they serve as the LM head. */
+    default Optional<String> tiedHead() {
+        return hasLmHead() && tiedEmbeddings() ? Optional.of(ParameterLayout.EMBEDDINGS) : Optional.empty();
+    }
+
+    /** Returns whether attention is bidirectional. Such a model classifies whole sequences, and shares no prompts. */
+    default boolean isEncoder() {
+        return false;
+    }
+
+    /** Returns the number of outputs of the value or classification head; 0 without one. */
+    int values();
+
+    /** Returns this model with a value head of so many outputs, keeping any LM head. */
+    TextShape withValues(int outputs);
+
+    /** Returns this model with a bias in its value head. */
+    TextShape withValueBias();
+
+    /** Returns this model with a classification head in place of its LM head. */
+    TextShape asClassifier(int outputs);
+
+    /** Returns a small language model with the same kernels and width, for {@link BatchInvarianceCheck}. */
+    TextShape probe();
+
+    @Override
+    default List<String> headModules() {
+        return hasLmHead() ? List.of("lm_head") : List.of();
+    }
+
+    @Override
+    default TextShape asText() {
+        return this;
+    }
+}

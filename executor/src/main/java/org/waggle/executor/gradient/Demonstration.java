@@ -1,0 +1,24 @@
+package org.waggle.executor.gradient;
+
+import java.util.Objects;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.data.Split;
+import org.waggle.common.spi.Task;
+import org.waggle.executor.guard.Guarded;
+
+/**
+ * A training problem with the completion that its task demonstrates.
+ *
+ * @param seed for the random choices of this example
+ */
+record Demonstration(Problem problem, String text, Seed seed) {
+    static Demonstration of(Guarded<Task> task, Seed runSeed, long index) {
+        Seed seed = runSeed.at("demonstration").at(index);
+        return task.askPatiently("training problem " + index, it -> {
+            Problem problem = it.problem(runSeed, Split.TRAIN, index);
+            String text = it.demonstration(problem, seed);
+            return new Demonstration(problem, Objects.requireNonNull(text, "demonstration"), seed);
+        });
+    }
+}

@@ -1,0 +1,125 @@
+package org.waggle.executor.policy;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.ModelRecipe.Pretrained;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.prompt.Prompts;
+
+/** A model's shape, with the behavior in which text and media models differ: heads, files, prompts and sampling. */
+public sealed interface Modality extends Serializable permits TextModality, MediaModality {
+    /**
+     * Default amounts of sampling. A media model's tokens are its steps.
+     *
+     * @param maxTokens cap on the default of {@code max-tokens}
+     * @param previews number of prompts that the report shows
+     * @param previewTokens length of their completions
+     */
+    record SamplingDefaults(int maxTokens, int previews, int previewTokens) {}
+
+    /** Returns the architecture and sizes. */
+    ModelShape shape();
+
+    /** Returns the media type of what the model generates. */
+    String mediaType();
+
+    /** Returns whether the model scores its input instead of generating. */
+    boolean isClassifier();
+
+    /** Returns the number of outputs of the value or classification head; 0 without one. */
+    int values();
+
+    /** Returns the number of features that a value head reads; 0 if the model can have none. */
+    int valueInputs();
+
+    /** Returns the model as an objective with a critic trains it. */
+    Modality with(ValueHead head);
+
+    /**
+     * Returns the model with a prompt format.
+     *
+     * @throws RunException if the format cannot be applied
+     */
+    Modality with(PromptRecipe prompts);
+
+    /**
+     * Returns the shape of a reward model that is trained from this model.
+     *
+     * @throws RunException if none can be
+     */
+    TextShape asClassifier(int outputs);
+
+    /** Returns the path of the trained weights' file in a model folder. */
+    String weightsFile();
+
+    /** Returns the other weights of a complete model folder, by the path of their file. */
+    SortedMap<String, MediaShape.Frozen> frozen();
+
+    /** Returns the weights that the engine can hold in NF4. */
+    List<Parameter> quantizable();
+
+    /** Returns the {@code task_type} of an adapter's configuration, which may be JSON's null. */
+    @Nullable
+    String peftTask();
+
+    /** Returns whether one of the base model's small files is saved with an adapter. */
+    boolean savesWithAdapter(String file);
+
+    /**
+     * Returns the model's files with a recipe's special tokens and chat template.
+     *
+     * @throws RunException if they cannot be applied
+     */
+    Map<String, String> editedFiles(ModelSpec spec, Pretrained recipe);
+
+    /** Implements {@link TokenizerCache#prompts(ModelSpec)}. */
+    Prompts prompts(ModelSpec spec);
+
+    /** Returns the texts of all tokens that completions can hold, joined in the order of their ids. */
+    String vocabularyText(ModelSpec spec);
+
+    /** Caps the tokens of a prompt with its completion at the context length, if they share one. */
+    int withinContext(long tokens);
+
+    /**
+     * Validates sampling settings.
+     *
+     * @throws RunException if one does not apply to the model
+     */
+    void validate(SamplingSettings settings);
+
+    /**
+     * Validates the token ids of a problem's prompt.
+     *
+     * @throws RunException if the model cannot complete it with these settings
+     */
+    void validate(Problem problem, int[] prompt, SamplingSettings settings);
+
+    /** Returns how much is sampled where a recipe does not say. */
+    SamplingDefaults samplingDefaults();
+
+    /** Tests {@link #reproducibility} here, and returns the smallest batch size that violates it, or else 0. */
+    int firstBatchDifference(ComputeSettings settings);
+
+    /** Tells the user how far samples are independent of their batch. */
+    String reproducibility();
+
+    /** Returns the reasons why a repeated step on a GPU can give other weights. */
+    List<String> gpuWarnings();
+
+    /**
+     * Chooses an implementation in a package that this one cannot depend on. Each such package calls it in one place.
+     */
+    <T> T select(Function<TextShape, T> text, Function<MediaShape, T> media);
+}
