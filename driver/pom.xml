@@ -51,6 +51,24 @@
         <targetPath>org/waggle/driver/bench</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For the tests of plugins, and the integration tests. -->
+            <id>fixtures</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes>
+                <include>org/waggle/driver/cli/Said.class</include>
+                <include>org/waggle/driver/recipe/ShippedRecipe.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

@@ -3,27 +3,8 @@ package org.waggle.driver.cli;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import org.waggle.common.failure.RunException;
-import org.waggle.driver.cli.evaluation.EvaluateCommand;
-import org.waggle.driver.cli.evaluation.RewardCommand;
-import org.waggle.driver.cli.hardware.BenchCommand;
-import org.waggle.driver.cli.hardware.DoctorCommand;
-import org.waggle.driver.cli.hardware.GpuPlanCommand;
-import org.waggle.driver.cli.inference.GenerateCommand;
-import org.waggle.driver.cli.inference.LogprobsCommand;
-import org.waggle.driver.cli.inference.PlayCommand;
-import org.waggle.driver.cli.inference.TokenizeCommand;
-import org.waggle.driver.cli.results.AuditCommand;
-import org.waggle.driver.cli.results.ExportCommand;
-import org.waggle.driver.cli.results.ReportCommand;
-import org.waggle.driver.cli.results.RolloutsCommand;
-import org.waggle.driver.cli.training.CheckCommand;
-import org.waggle.driver.cli.training.CompareCommand;
-import org.waggle.driver.cli.training.MethodsCommand;
-import org.waggle.driver.cli.training.ScheduledCommand;
-import org.waggle.driver.cli.training.SwarmKeyCommand;
-import org.waggle.driver.cli.training.TrainCommand;
 import org.waggle.driver.spark.Versions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,28 +21,6 @@ import picocli.CommandLine.Spec;
         scope = ScopeType.INHERIT,
         version = "waggle 0.1.0",
         description = "Post-trains language models with reinforcement learning on Apache Spark.",
-        subcommands = {
-            TrainCommand.class,
-            ScheduledCommand.class,
-            CheckCommand.class,
-            MethodsCommand.class,
-            DoctorCommand.class,
-            EvaluateCommand.class,
-            GenerateCommand.class,
-            PlayCommand.class,
-            LogprobsCommand.class,
-            TokenizeCommand.class,
-            RewardCommand.class,
-            CurateCommand.class,
-            ExportCommand.class,
-            CompareCommand.class,
-            ReportCommand.class,
-            AuditCommand.class,
-            RolloutsCommand.class,
-            SwarmKeyCommand.class,
-            BenchCommand.class,
-            GpuPlanCommand.class
-        },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
@@ -92,13 +51,7 @@ public final class Main implements Runnable {
             paramLabel = "JAR",
             scope = ScopeType.INHERIT,
             description = "Comma-separated list of jars with custom components.")
-    void add(List<Path> jars) {
-        try {
-            Jars.add(jars);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
-    }
+    private List<Path> jars = new ArrayList<>();
 
     /** Runs the command line and exits with its code. On success in YARN cluster mode, it returns instead. */
     public static void main(String[] args) {
@@ -127,19 +80,46 @@ public final class Main implements Runnable {
         Failures failures = new Failures(() -> main.stacktrace);
         try {
             Versions.requireSupported();
-        } catch (RunException e) {
+            String[] expanded = main.loadJars(args);
+            return commandLine()
+                    .setExpandAtFiles(false)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setExecutionExceptionHandler(failures)
+                    .setParameterExceptionHandler(failures)
+                    .execute(expanded);
+        } catch (ParameterException e) {
+            return failures.handleParseException(e, args);
+        } catch (RuntimeException | Error e) {
+            // Picocli handles only a command's exceptions, but an OutOfMemoryError needs a message too.
             return failures.told(e, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         }
-        CommandLine command = new CommandLine(main)
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler(failures)
-                .setParameterExceptionHandler(failures);
+    }
+
+    /** Returns the parser with all commands, including those of plugins. */
+    public static CommandLine commandLine() {
+        CommandLine root = new CommandLine(new Main());
+        CommandRegistry.addAllTo(root);
+        return root;
+    }
+
+    /**
+     * Parses only the global options and loads {@code --jars}, which may define the command. Syntax errors are left to
+     * the full parse.
+     *
+     * @return the arguments with argument files expanded, because a pipe can be read only once
+     */
+    private String[] loadJars(String[] args) {
+        CommandLine global = new CommandLine(this).setUnmatchedArgumentsAllowed(true);
+        global.getCommandSpec().parser().collectErrors(true);
+        List<String> expanded = global.parseArgs(args).expandedArgs();
         try {
-            return command.execute(args);
-        } catch (Error e) {
-            // Picocli handles only exceptions, but an OutOfMemoryError needs a message too.
-            return failures.told(e, command.getErr());
+            if (!jars.isEmpty()) {
+                Jars.add(jars);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(global, String.valueOf(e.getMessage()), e);
         }
+        return expanded.toArray(String[]::new);
     }
 
     @Override

@@ -25,9 +25,10 @@ import org.waggle.executor.task.RowTask;
  *     […], "right": [0]}} plus any fields that its rewards read
  * @param judge scores the answers; empty if the file contains the scores
  * @param threshold the minimum score that classifies an answer as correct; empty to measure ranking only
- * @param comparesFilters whether to measure {@link FilterReliability} too
+ * @param extra further metrics to measure
  */
-public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDouble threshold, boolean comparesFilters) {
+public record RankedAnswers(
+        Path file, Optional<TextScorer> judge, OptionalDouble threshold, List<RankingMetric> extra) {
     private static final String SCORES = "scores";
     private static final String COMPLETIONS = "completions";
     private static final String RIGHT = "right";
@@ -35,31 +36,26 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
     /**
      * Returns the {@link Ranking} metrics over all problems. A threshold adds {@code agreement}, the fraction of a
      * problem's answers classified correctly, and {@code always_wrong}, the agreement of a baseline that rejects
-     * everything. With a threshold or when comparing filters, a problem's answers may be all correct or all incorrect.
+     * everything. With a threshold or extra metrics, a problem's answers may be all correct or all incorrect.
      *
      * @throws RunException if a line is invalid; the message has its number
      */
     public SortedMap<String, Measurement> measured(Consumer<String> log) {
         List<SortedMap<String, Double>> problems = new ArrayList<>();
         Unscored unscored = new Unscored();
-        FilterReliability filters = new FilterReliability();
         JsonLine.each(file, line -> {
             boolean[] right = right(line, list(line, answers()).size());
             double[] scores = judge.map(it -> unscored.scores(judged(line, it), ", " + line.place()))
                     .orElseGet(() -> scores(line));
             problems.add(metrics(scores, right));
-            if (comparesFilters) {
-                filters.add(scores, right);
-            }
+            extra.forEach(metric -> metric.add(scores, right));
         });
         if (problems.isEmpty()) {
             throw RunException.input("Cannot evaluate %s: it is empty (must have a line for each problem)", file);
         }
         log.accept(unscored.told());
         SortedMap<String, Measurement> measured = Measurement.over(problems);
-        if (comparesFilters) {
-            measured.putAll(filters.measured());
-        }
+        extra.forEach(metric -> measured.putAll(metric.measured()));
         return measured;
     }
 
@@ -131,7 +127,7 @@ public record RankedAnswers(Path file, Optional<TextScorer> judge, OptionalDoubl
             right[place.intValue()] = true;
         }
         long count = IntStream.range(0, answers).filter(place -> right[place]).count();
-        if (answers == 0 || (threshold.isEmpty() && !comparesFilters && (count == 0 || count == answers))) {
+        if (answers == 0 || (threshold.isEmpty() && extra.isEmpty() && (count == 0 || count == answers))) {
             throw line.invalid(
                     RIGHT,
                     places,

@@ -6,7 +6,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.failure.RunException;
 
 /** Counts answers that got no score, for example because a judge's verdict was unparsable. They rank last. */
-final class Unscored {
+public final class Unscored {
     private int answers;
     private int missing;
     private String first = "";
@@ -16,7 +16,7 @@ final class Unscored {
      *
      * @param place the group's location, appended to error messages
      */
-    double[] scores(ScoredGroup judged, String place) {
+    public double[] scores(ScoredGroup judged, String place) {
         answers += judged.rewards().length;
         for (Completion completion : judged.group().completions()) {
             String why = completion.extra().get(ScoredGroup.FAILURE);
@@ -35,7 +35,7 @@ final class Unscored {
      *
      * @throws RunException if no answer has a score, so that nothing was measured
      */
-    String told() {
+    public String told() {
         if (missing == 0) {
             return "";
         }

@@ -33,7 +33,7 @@ class HelpTest {
     }
 
     static Stream<CommandLine> commands() {
-        CommandLine main = new CommandLine(new Main());
+        CommandLine main = Main.commandLine();
         return Stream.concat(Stream.of(main), main.getSubcommands().values().stream());
     }
 }

@@ -3,6 +3,7 @@ package org.waggle.driver.cli.evaluation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -36,7 +37,6 @@ import org.waggle.executor.inference.InferenceGenerator;
 import org.waggle.executor.inference.InferenceModel;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.score.SamplerRunner;
 import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.RowTask;
@@ -103,8 +103,13 @@ public final class EvaluateCommand implements Callable<Integer> {
     @Mixin
     private TaskOptions task = new TaskOptions();
 
-    @Mixin
-    private JudgeOptions judge = new JudgeOptions();
+    @Option(
+            names = RewardEvaluation.RANKED,
+            paramLabel = "FILE",
+            description = "Measures how well scores rank correct completions above incorrect ones. Reads JSON"
+                    + " lines {\"scores\": […], \"right\": [0]}, or with --reward {\"prompt\","
+                    + " \"completions\": […], \"right\": [0]}.")
+    private @Nullable Path ranked;
 
     @Mixin
     private PrecisionOption precision = new PrecisionOption();
@@ -115,7 +120,7 @@ public final class EvaluateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         requireTaskForItsOptions();
-        if (judge.isGiven()) {
+        if (measuresReward()) {
             return measureReward();
         }
         String source = source();
@@ -163,16 +168,31 @@ public final class EvaluateCommand implements Callable<Integer> {
                         : loss.withoutSnapshot());
     }
 
+    private boolean measuresReward() {
+        return ranked != null || pluginMeasurement().isPresent();
+    }
+
+    private Optional<RewardMeasurement> pluginMeasurement() {
+        return command.mixins().values().stream()
+                .map(CommandSpec::userObject)
+                .filter(RewardMeasurement.class::isInstance)
+                .map(RewardMeasurement.class::cast)
+                .filter(RewardMeasurement::isGiven)
+                .findFirst();
+    }
+
     private int measureReward() {
-        judge.check(command);
-        ModelSpec counted = model == null ? null : opened(model).spec();
-        JudgeEvaluation evaluation =
-                new JudgeEvaluation(task, new Seed(recipes.seed().orElse(0)), counted);
         try (LazySpark lazy = spark.lazily("evaluate")) {
-            System.out.print(judge.ranked()
-                    .map(file -> evaluation.ranked(
-                            file, judge.threshold(command, task.threshold()), judge.comparesFilters()))
-                    .orElseGet(() -> evaluation.fooled(new TaskFiles(lazy))));
+            RewardEvaluation evaluation = new RewardEvaluation(
+                    command.commandLine().getParseResult(),
+                    task,
+                    new Seed(recipes.seed().orElse(0)),
+                    () -> Optional.ofNullable(model)
+                            .map(source -> opened(source).spec()),
+                    new TaskFiles(lazy));
+            System.out.print(pluginMeasurement()
+                    .map(measurement -> measurement.measure(evaluation))
+                    .orElseGet(() -> evaluation.ranked(Set.of(), List.of())));
         }
         return 0;
     }
@@ -187,13 +207,13 @@ public final class EvaluateCommand implements Callable<Integer> {
     }
 
     private void requireTaskForItsOptions() {
-        if (task.environment().isGiven() && (judge.isGiven() || !task.isGiven())) {
+        if (task.environment().isGiven() && (measuresReward() || !task.isGiven())) {
             throw RunException.input(
                     "Invalid --environment: it needs a model and --task (a run or a recipe is evaluated with its own"
                             + " environment; change that with --set environment=SPEC)");
         }
         if (task.hasSampler()
-                && (judge.isGiven() || !task.isGiven() || task.environment().isGiven())) {
+                && (measuresReward() || !task.isGiven() || task.environment().isGiven())) {
             throw RunException.input(
                     "Invalid --sampler: it needs a model and --task, without --environment (in a recipe, use an"
                             + " evaluator of type search)");

@@ -62,20 +62,6 @@ class RankedAnswersTest {
     }
 
     @Test
-    void aFilterThatSkipsAnUnreliableMiddleHasAHigherRSquared() throws IOException {
-        // Scores 0, 1, 2 are correct in 0, 1, 1 of the cases. With equal weights R² is 3/4; with the weights 1/4, 1/4
-        // and 1/2 it is (5/16)² / (11/16 × 3/16). Two points lie on a line.
-        String file = file("{'scores': [0, 1, 2], 'right': [1, 2]}\n".repeat(2));
-
-        JsonNode measured = json(ranked(file, "--filters", "--json"));
-
-        assertThat(measured.path("r2/all").doubleValue()).isEqualTo(0.75, within(1e-12));
-        assertThat(measured.path("r2/best-and-random").doubleValue()).isEqualTo(25.0 / 33, within(1e-12));
-        assertThat(measured.path("r2/best-and-worst").doubleValue()).isEqualTo(1, within(1e-12));
-        assertThat(Said.to("", "evaluate", "--filters").err()).contains("Missing value: --ranked");
-    }
-
-    @Test
     void aThresholdTellsHowManyAnswersAreTakenForWhatTheyAre() throws IOException {
         String file = file("{'scores': [1, -1, 2], 'right': [0]}\n{'scores': [1], 'right': [0]}\n");
 
@@ -231,7 +217,7 @@ class RankedAnswersTest {
         runs/a                         ; Invalid RUN|DIR: cannot be combined with --ranked without --reward
         --task=addition                ; Invalid --task: cannot be combined with --ranked without --reward
         --model=runs/a                 ; Invalid --model: cannot be combined with --ranked without --reward
-        --reward=math --fool           ; Invalid --fool: cannot be combined with --ranked
+        --reward=math --samples=2      ; Invalid --samples: cannot be combined with --ranked
         """)
     void whatWouldNotCountIsRefused(String options, String message) {
         assertThat(ranked("none.jsonl", options.split(" "))).isEqualTo(new Said(2, "", "waggle: " + message + "\n"));

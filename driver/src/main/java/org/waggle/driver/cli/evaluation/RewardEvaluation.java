@@ -1,0 +1,147 @@
+package org.waggle.driver.cli.evaluation;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.FailedReward;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.spi.Environment;
+import org.waggle.common.spi.Task;
+import org.waggle.driver.cli.option.TaskFiles;
+import org.waggle.driver.evaluation.Measurements;
+import org.waggle.driver.evaluation.RankedAnswers;
+import org.waggle.driver.evaluation.RankingMetric;
+import org.waggle.driver.evaluation.TaskEvaluation;
+import org.waggle.driver.evaluation.TextScorer;
+import org.waggle.driver.stage.Measurement;
+import org.waggle.executor.policy.ModelSpec;
+import org.waggle.executor.policy.TokenizerCache;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Evaluates the reward that the options of {@code evaluate} name, on labelled completions or on a task. */
+public final class RewardEvaluation {
+    /** The option that names a file of labelled completions. */
+    public static final String RANKED = "--ranked";
+
+    private static final String REWARD = "--reward";
+    private static final String THRESHOLD = "--threshold";
+    private static final Set<String> COMMON_OPTIONS = Set.of("--json", "--seed", "--jars", "--stacktrace", THRESHOLD);
+    private static final Set<String> REWARD_OPTIONS =
+            Set.of(REWARD, "--channel", "--timeout", "--model", "--checkpoint", "--node", "--conf");
+    private static final Set<String> TASK_OPTIONS = Set.of("--task", "--problems", "--master");
+
+    private final ParseResult parsed;
+    private final TaskOptions options;
+    private final Seed seed;
+    private final Supplier<Optional<ModelSpec>> tokenizerModel;
+    private final TaskFiles files;
+
+    /**
+     * A reward with the problems to test it on.
+     *
+     * @param threshold the minimum score that counts as accepted
+     * @param seed seeds the reward and the task
+     */
+    public record OnTask(Task task, List<Problem> problems, TextScorer scorer, double threshold, Seed seed) {}
+
+    RewardEvaluation(
+            ParseResult parsed,
+            TaskOptions options,
+            Seed seed,
+            Supplier<Optional<ModelSpec>> tokenizerModel,
+            TaskFiles files) {
+        this.parsed = parsed;
+        this.options = options;
+        this.seed = seed;
+        this.tokenizerModel = tokenizerModel;
+        this.files = files;
+    }
+
+    /** Returns whether {@code --ranked} is set. */
+    public boolean isRanked() {
+        return parsed.hasMatchedOption(RANKED);
+    }
+
+    /** Returns whether {@code --json} is set. */
+    public boolean printsJson() {
+        return options.json();
+    }
+
+    /**
+     * Measures how well the reward ranks the completions of {@code --ranked}, which must be set. Returns a table or
+     * JSON.
+     *
+     * @param extraOptions the options that request the {@code extra} metrics
+     * @throws RunException if an option is set that does not apply
+     */
+    public String ranked(Set<String> extraOptions, List<RankingMetric> extra) {
+        if (parsed.hasMatchedOption(REWARD)) {
+            allowOnly(RANKED, Stream.of(Set.of(RANKED), extraOptions, REWARD_OPTIONS));
+        } else {
+            allowOnly(RANKED + " without " + REWARD, Stream.of(Set.of(RANKED), extraOptions));
+        }
+        Optional<ModelSpec> model = tokenizerModel.get();
+        Path file = parsed.matchedOption(RANKED).getValue();
+        OptionalDouble threshold =
+                parsed.hasMatchedOption(THRESHOLD) ? OptionalDouble.of(options.threshold()) : OptionalDouble.empty();
+        Optional<TextScorer> scorer = options.judge().map(rewards -> scorer(rewards, model));
+        SortedMap<String, Measurement> measured =
+                new RankedAnswers(file, scorer, threshold, extra).measured(System.err::print);
+        return options.json() ? Measurements.means(measured) : Measurements.table(measured);
+    }
+
+    /**
+     * Reads the problems of {@code --task}, and {@code --reward} or else the task's own reward.
+     *
+     * @param option the option that requests this measurement
+     * @throws RunException if an option is set that does not apply
+     */
+    public OnTask onTask(String option) {
+        allowOnly(option, Stream.of(Set.of(option), REWARD_OPTIONS, TASK_OPTIONS));
+        Optional<ModelSpec> model = tokenizerModel.get();
+        TaskRecipe given = options.recipe();
+        RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
+        TaskRecipe recipe =
+                files.read(new TaskRecipe(given.task(), rewards.rewards()), model.orElse(null), new Environment.None());
+        int count = options.asked(recipe);
+        TextScorer scorer = scorer(rewards, model).with(recipe.task().optionalColumns());
+        return new OnTask(
+                recipe.task(), TaskEvaluation.problems(recipe, count, seed), scorer, options.threshold(), seed);
+    }
+
+    private TextScorer scorer(RewardRecipe rewards, Optional<ModelSpec> model) {
+        RewardCommand.validateModels(rewards);
+        Function<String, int[]> tokens = model.isEmpty()
+                ? text -> new int[0]
+                : TokenizerCache.prompts(model.get().files(), new PromptRecipe.Plain())
+                        .tokenizer()::encode;
+        return TextScorer.of(rewards, options.timeout(), FailedReward.DROP, seed, tokens);
+    }
+
+    /** Rejects all other options, so that none is silently ignored. */
+    private void allowOnly(String measurement, Stream<Set<String>> allowed) {
+        Set<String> all = Stream.concat(Stream.of(COMMON_OPTIONS), allowed)
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet());
+        for (ArgSpec argument : parsed.matchedArgs()) {
+            String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+            if (!all.contains(name)) {
+                throw RunException.input("Invalid %s: cannot be combined with %s", name, measurement);
+            }
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package org.waggle.driver.curation;
-
-import java.io.Serializable;
-
-/** Decides on each pair. */
-interface Rule extends Serializable {
-    Decision decide(Evidence pair);
-}

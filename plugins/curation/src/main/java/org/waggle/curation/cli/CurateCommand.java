@@ -1,0 +1,160 @@
+package org.waggle.curation.cli;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.Check;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.RewardRecipe;
+import org.waggle.common.spi.Task;
+import org.waggle.curation.preference.Criteria;
+import org.waggle.curation.preference.Curation;
+import org.waggle.driver.cli.evaluation.RewardCommand;
+import org.waggle.driver.cli.option.ModelOptions;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.cli.option.YamlArgument;
+import org.waggle.executor.task.HeldOut;
+import org.waggle.executor.task.RowTask;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code waggle curate}: cleans the labels of a preference dataset. */
+@Command(
+        name = "curate",
+        description = {
+            "Finds mislabelled preference pairs with reward models, as a Spark job.",
+            "Flips the pairs that --reward contradicts most, and softens weak labels. With",
+            "--gold, keeps or flips the pairs on which --gold agrees with --reward or",
+            "--judge, and drops the others. Writes every row to DIR/kept or DIR/dropped as",
+            "JSON lines, with the decision and its reason in the column curation."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  waggle curate pairs.jsonl --reward ensemble.yaml --out curated",
+            "  waggle curate pairs.jsonl --reward rm.yaml --gold gold.yaml --out curated"
+        })
+final class CurateCommand implements Callable<Integer> {
+    private static final double FLIP_SHARE = 0.2;
+    private static final double SOFTEN_SHARE = 0.4;
+
+    @Mixin
+    private SparkOptions spark = new SparkOptions();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "DATA",
+            description = "Preference data: a file, a folder, or a task as in a recipe.")
+    private String data = "";
+
+    @Option(names = "--out", required = true, paramLabel = "DIR", description = "Output folder; must be new or empty.")
+    private String out = "";
+
+    @Option(
+            names = "--reward",
+            required = true,
+            paramLabel = "SPEC",
+            description = "Reward model or ensemble, as inline YAML or a YAML file.")
+    private String reward = "";
+
+    @Option(
+            names = "--gold",
+            paramLabel = "SPEC",
+            description = "Reward model that was trained only on verified labels.")
+    private @Nullable String gold;
+
+    @Option(
+            names = "--judge",
+            paramLabel = "SPEC",
+            description = "Reward, such as an LLM judge, to call where --gold and --reward disagree.")
+    private @Nullable String judge;
+
+    @Option(
+            names = "--flip-share",
+            paramLabel = "FRACTION",
+            description =
+                    "Without --gold: share of the weakest pairs that may be flipped (default: " + FLIP_SHARE + ").")
+    private @Nullable Double flipShare;
+
+    @Option(
+            names = "--soften-share",
+            paramLabel = "FRACTION",
+            description = "Without --gold: share of the weakest pairs that are softened unless flipped (default: "
+                    + SOFTEN_SHARE + ").")
+    private @Nullable Double softenShare;
+
+    @Option(names = "--no-flip", description = "Drops contradicted pairs instead of flipping them.")
+    private boolean noFlip;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "Timeout in seconds per reward and pair; does not apply to reward models and LLM judges"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private int timeout;
+
+    @Override
+    public Integer call() {
+        Check.that(timeout >= 1, "--timeout", timeout, "must be >= 1");
+        RecipeReader reader = new RecipeReader(RecipeOptions.components(), spark.surroundings());
+        Criteria criteria = criteria(reader);
+        criteria.rewards().forEach(RewardCommand::validateModels);
+        Curation curation = new Curation(
+                rows(reader, criteria), criteria, !noFlip, spark.storage().qualified(out));
+        try (JavaSparkContext context = spark.open("curate")) {
+            System.out.print(curation.run(context, timeout).text());
+        }
+        return 0;
+    }
+
+    private RowTask rows(RecipeReader reader, Criteria criteria) {
+        Task task = new YamlArgument(data)
+                .read(
+                        "DATA",
+                        (source, yaml) -> reader.task(
+                                source, yaml, criteria.rewards().get(0).channels()))
+                .task();
+        if (!(task instanceof RowTask rows)) {
+            throw RunException.input("Invalid DATA: %s (must be a dataset or a table)", data);
+        }
+        if (!(rows.heldOut() instanceof HeldOut.Share)) {
+            ModelOptions.printHint("only the training split is curated; the held-out split is not copied");
+        }
+        return rows;
+    }
+
+    private Criteria criteria(RecipeReader reader) {
+        RewardRecipe main = new YamlArgument(reward).read("--reward", reader::rewards);
+        if (gold == null) {
+            if (judge != null) {
+                throw RunException.input(
+                        "Missing value: --gold (--judge is called only where --gold and --reward disagree)");
+            }
+            return new Criteria.Strength(
+                    main,
+                    share("--flip-share", flipShare, FLIP_SHARE),
+                    share("--soften-share", softenShare, SOFTEN_SHARE));
+        }
+        if (flipShare != null || softenShare != null) {
+            throw RunException.input(
+                    "Invalid %s: cannot be combined with --gold",
+                    flipShare != null ? "--flip-share" : "--soften-share");
+        }
+        return new Criteria.Consistency(
+                main,
+                new YamlArgument(gold).read("--gold", reader::rewards),
+                Optional.ofNullable(judge).map(spec -> new YamlArgument(spec).read("--judge", reader::rewards)));
+    }
+
+    private static double share(String option, @Nullable Double given, double otherwise) {
+        double share = given == null ? otherwise : given;
+        Check.that(share >= 0 && share <= 1, option, share, "must be in [0, 1]");
+        return share;
+    }
+}

@@ -1,0 +1,172 @@
+package org.waggle.curation.preference;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.expr;
+import static org.apache.spark.sql.functions.monotonically_increasing_id;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.storage.StorageLevel;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.curation.preference.CurationSummary.Count;
+import org.waggle.driver.dataset.reader.ReadFailure;
+import org.waggle.driver.dataset.source.DataOrigins;
+import org.waggle.driver.dataset.source.Source;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.files.DriverFiles;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Curates a preference dataset: validates all rows, scores them once, and writes each to {@code kept} or
+ * {@code dropped} in its original order. {@code summary.json} is written last. The driver sees only counts and
+ * quantiles, and the lines do not depend on the number of partitions.
+ *
+ * @param flips whether a contradicted pair is flipped, and not dropped
+ * @param out the output folder
+ */
+public record Curation(RowTask data, Criteria criteria, boolean flips, Path out) {
+    private static final String SUMMARY = "summary.json";
+    private static final String POSITION = "position";
+
+    /** Validates that the data has pairs that can be flipped. */
+    public Curation {
+        if (!data.hasPreferences()) {
+            throw RunException.input(
+                    "Cannot curate data %s: it has no preference pairs (columns chosen and rejected)", data.path());
+        }
+        List<String> sides = List.of(
+                data.columns().getOrDefault(RowTask.CHOSEN, ""), data.columns().getOrDefault(RowTask.REJECTED, ""));
+        if (flips
+                && (sides.get(0).equals(sides.get(1)) || String.join("", sides).contains("."))) {
+            throw RunException.input(
+                    "Cannot flip pairs of data %s: chosen and rejected are %s (must be two top-level columns; or set"
+                            + " --no-flip)",
+                    data.path(), sides);
+        }
+    }
+
+    /**
+     * Runs the job.
+     *
+     * @param timeoutSeconds time that a reward may take for a pair, unless it calls a model
+     * @throws RunException if the output folder is not empty, a row is invalid, or no pair could be scored
+     */
+    public CurationSummary run(JavaSparkContext spark, int timeoutSeconds) {
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        if (!storage.list(out).isEmpty()) {
+            throw RunException.input(
+                    "Cannot write to %s: it is not empty (remove it, or choose another --out)", Storage.shown(out));
+        }
+        spark.setJobDescription("curate");
+        CurationRewards rewards = CurationRewards.of(criteria, spark, timeoutSeconds);
+        try {
+            Dataset<Row> scored = scored(spark, rewards).persist(StorageLevel.DISK_ONLY());
+            try (DriverFiles.Writable folder = new DriverFiles(spark).writable(out)) {
+                CurationSummary summary = written(scored, new Storage(spark.hadoopConfiguration()), folder.path());
+                storage.replace(new Path(out, SUMMARY), summary.json().getBytes(UTF_8));
+                return summary;
+            } finally {
+                scored.unpersist();
+            }
+        } catch (Exception e) {
+            throw ReadFailure.of(data.path(), e);
+        }
+    }
+
+    /** The shuffle spreads a small file over all cores, and finds any invalid row before a reward is called. */
+    private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
+        SparkSession session = SparkSession.builder().getOrCreate();
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        RequiredColumns needs = RequiredColumns.of(data, rewards.channels());
+        boolean isTyped = needs.consumers().selection() == Source.Selection.ALL_TYPED;
+        Source source = Source.open(
+                session,
+                data,
+                new DataOrigins(session, storage).all(data),
+                isTyped ? Source.Selection.ALL_TYPED : Source.Selection.ALL);
+        PairReader reader = new PairReader(
+                data,
+                source.decoder(),
+                needs,
+                rewards.readConversations(),
+                new SerializableStorage(spark.hadoopConfiguration()));
+        Dataset<Row> read = source.rows().mapPartitions(reader, Encoders.row(Rows.READ));
+        return read.withColumn(POSITION, monotonically_increasing_id())
+                .repartitionByRange(
+                        Math.max(spark.defaultParallelism(), read.rdd().getNumPartitions()), col(POSITION))
+                .sortWithinPartitions(POSITION)
+                .mapPartitions(new PairScorer(reader, rewards.workers()), Encoders.row(Rows.SCORED));
+    }
+
+    private CurationSummary written(Dataset<Row> scored, Storage storage, Path folder) {
+        Rule rule = rule(scored);
+        PairWriter writer = new PairWriter(
+                rule, data.columns(), flips, folder.toString(), new SerializableStorage(storage.configuration()));
+        storage.makeFolder(new Path(out, PairWriter.KEPT));
+        storage.makeFolder(new Path(out, PairWriter.DROPPED));
+        List<Count> counts = scored.mapPartitions(writer, Encoders.row(PairWriter.COUNTS)).collectAsList().stream()
+                .collect(Collectors.groupingBy(
+                        row -> List.of(row.getString(0), row.getString(1)),
+                        Collectors.summingLong(row -> row.getLong(2))))
+                .entrySet()
+                .stream()
+                .map(sum -> new Count(sum.getKey().get(0), sum.getKey().get(1), sum.getValue()))
+                .sorted(Comparator.comparing(Count::action).thenComparing(Count::reason))
+                .toList();
+        return new CurationSummary(
+                counts,
+                firstFailure(scored.where(col(Rows.VALID))).orElse(""),
+                Storage.shown(new Path(out, PairWriter.KEPT)),
+                columns());
+    }
+
+    private Rule rule(Dataset<Row> scored) {
+        Dataset<Row> evidence = scored.where(col(Rows.EVIDENCE).isNotNull()).select(Rows.EVIDENCE + ".*");
+        if (evidence.isEmpty()) {
+            throw RunException.input(
+                    "Cannot curate data %s: no pair has a score (%s)",
+                    data.path(), firstFailure(scored).orElse("it has no rows"));
+        }
+        return criteria instanceof Criteria.Strength shares
+                ? new StrengthRule(quantile(evidence, shares.flipShare()), quantile(evidence, shares.softenShare()))
+                : new ConsistencyRule();
+    }
+
+    /** Rounding bounds the distinct values that an exact percentile holds; an approximate one depends on partitions. */
+    private static double quantile(Dataset<Row> evidence, double share) {
+        if (share == 0 || share == 1) {
+            return share == 0 ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+        }
+        return evidence.agg(expr("percentile(round(strength, %d), %sD)".formatted(StrengthRule.DECIMALS, share)))
+                .first()
+                .getDouble(0);
+    }
+
+    private static Optional<String> firstFailure(Dataset<Row> scored) {
+        return scored.where(col(Rows.FAILURE).isNotNull()).select(Rows.FAILURE).takeAsList(1).stream()
+                .map(row -> row.getString(0))
+                .findFirst();
+    }
+
+    private Map<String, String> columns() {
+        Map<String, String> columns = new TreeMap<>(data.columns());
+        if (criteria instanceof Criteria.Strength) {
+            List.of(RowTask.PROBABILITY, RowTask.MARGIN)
+                    .forEach(role -> columns.put(role, PairWriter.COLUMN + "." + role));
+        }
+        return columns;
+    }
+}

@@ -1,0 +1,59 @@
+package org.waggle.curation.preference;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.waggle.curation.preference.Decision.Action;
+
+/**
+ * What a curation did.
+ *
+ * @param counts one for each decision that was made; they add up to the rows that were read
+ * @param failure the first failure of a reward; empty if there was none
+ * @param kept folder of the kept rows
+ * @param columns the column of each role in the kept rows
+ */
+public record CurationSummary(List<Count> counts, String failure, String kept, Map<String, String> columns) {
+    /** The number of pairs with one decision. */
+    public record Count(String action, String reason, long pairs) {}
+
+    /** Returns a table, and the task that trains on the result. */
+    public String text() {
+        long all = counts.stream().mapToLong(Count::pairs).sum();
+        String table = counts.stream()
+                .map(count -> String.format(
+                        Locale.ROOT,
+                        "%-8s %,11d %5.1f%%  %s%n",
+                        count.action(),
+                        count.pairs(),
+                        100.0 * count.pairs() / all,
+                        count.reason()))
+                .collect(Collectors.joining());
+        String first = failure.isEmpty() ? "" : "The first failure: %s%n".formatted(failure);
+        return counts.stream().allMatch(count -> count.action().equals(Action.DROPPED.label()))
+                ? table + first
+                : "%s%s%nTo train on the result:%n  task: %s%n".formatted(table, first, task());
+    }
+
+    String json() {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        ArrayNode decisions = root.putArray("decisions");
+        counts.forEach(count -> decisions
+                .addObject()
+                .put("action", count.action())
+                .put("reason", count.reason())
+                .put("pairs", count.pairs()));
+        return root.<ObjectNode>set("task", task()).toPrettyString() + "\n";
+    }
+
+    /** JSON is valid in a recipe. */
+    private ObjectNode task() {
+        ObjectNode task = JsonNodeFactory.instance.objectNode().put("path", kept);
+        columns.forEach(task.putObject("columns")::put);
+        return task;
+    }
+}

@@ -1,0 +1,33 @@
+package org.waggle.curation.preference;
+
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * What happens to a pair.
+ *
+ * @param reason one of a few fixed phrases, by which pairs are counted
+ * @param targets training targets of the pair as it is written, by column role
+ */
+record Decision(Action action, String reason, Map<String, Double> targets) {
+    /** The change to a pair. */
+    enum Action {
+        KEPT,
+        SOFTENED,
+        FLIPPED,
+        DROPPED;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    Decision(Action action, String reason) {
+        this(action, reason, Map.of());
+    }
+
+    /** Returns this decision with a drop in place of a flip. */
+    Decision withoutFlip() {
+        return action == Action.FLIPPED ? new Decision(Action.DROPPED, reason) : this;
+    }
+}

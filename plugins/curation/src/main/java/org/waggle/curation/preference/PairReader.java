@@ -1,0 +1,85 @@
+package org.waggle.curation.preference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.Seed;
+import org.waggle.common.failure.InvalidValueException;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.driver.dataset.format.NoPreference;
+import org.waggle.driver.dataset.format.RowProblem;
+import org.waggle.driver.dataset.reader.RowDecoder;
+import org.waggle.driver.dataset.reader.RowLocation;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.validation.RequiredColumns;
+import org.waggle.driver.dataset.validation.ReservedValues;
+import org.waggle.executor.task.BadRowAction;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Reads and validates preference pairs by the rules of training, into {@link Rows#READ}.
+ *
+ * @param hasTemplate whether the rewards read conversations
+ */
+record PairReader(
+        RowTask settings, RowDecoder decoder, RequiredColumns needs, boolean hasTemplate, SerializableStorage hadoop)
+        implements MapPartitionsFunction<Row, Row> {
+    @Override
+    public Iterator<Row> call(Iterator<Row> rows) {
+        RowLocation place = new RowLocation(hadoop.open());
+        Iterable<Row> all = () -> rows;
+        return StreamSupport.stream(all.spliterator(), false)
+                .peek(place::next)
+                .filter(row -> !decoder.isBlank(row))
+                .map(row -> read(row, place))
+                .iterator();
+    }
+
+    private Row read(Row row, RowLocation place) {
+        JsonNode columns = JsonNodeFactory.instance.objectNode();
+        try {
+            columns = decoder.decode(row);
+            problem(columns, decoder.typed(row));
+            return RowFactory.create(columns.toString(), decoder.typed(row).toString(), null);
+        } catch (BadRow e) {
+            if (settings.invalid() == BadRowAction.REFUSE && !(e instanceof NoPreference)) {
+                throw RunException.input(
+                        "Invalid row: %s: %s (fix it, or pass the data as {path: …, invalid: drop})",
+                        place.of(row), e.reason());
+            }
+            return RowFactory.create(columns.toString(), "{}", e.reason());
+        }
+    }
+
+    /** Returns the problem of a row that {@link #call} found valid. */
+    Problem problem(Row valid) {
+        try {
+            return problem(Rows.parse(valid.getAs(Rows.COLUMNS)), Rows.parse(valid.getAs(Rows.TYPED)));
+        } catch (BadRow e) {
+            throw new IllegalStateException("A validated row is invalid", e);
+        }
+    }
+
+    private Problem problem(JsonNode columns, ObjectNode typed) throws BadRow {
+        Problem problem = new RowProblem(settings, hasTemplate, false).of(columns);
+        for (String role : List.of(RowTask.CHOSEN, RowTask.REJECTED)) {
+            if (!problem.extra().containsKey(role)) {
+                throw new BadRow("column '%s' is empty", settings.columns().getOrDefault(role, role));
+            }
+        }
+        try {
+            settings.preference(problem, new Seed(0));
+        } catch (InvalidValueException e) {
+            throw new BadRow("%s", String.valueOf(e.getMessage()));
+        }
+        return new ReservedValues(settings, needs).added(columns, typed, problem, hasTemplate);
+    }
+}

@@ -1,0 +1,147 @@
+package org.waggle.curation.preference;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.waggle.common.data.Group;
+import org.waggle.common.data.Preference;
+import org.waggle.common.data.Problem;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.data.Seed;
+import org.waggle.driver.evaluation.TextScorer;
+import org.waggle.executor.score.ScoreWorker;
+import org.waggle.executor.tokenizer.ReservedExtra;
+
+/**
+ * Scores the pairs of a partition, from {@link Rows#READ} to {@link Rows#SCORED}, in their order.
+ *
+ * @param rewards as {@link Criteria#rewards} lists them
+ */
+record PairScorer(PairReader reader, List<ScoreWorker> rewards) implements MapPartitionsFunction<Row, Row> {
+    private static final int MAIN = 0;
+    private static final int GOLD = 1;
+    private static final int JUDGE = 2;
+
+    /** Rows that are scored together, so that a reward behind a server can take concurrent requests. */
+    private static final int BATCH = 256;
+
+    @Override
+    public Iterator<Row> call(Iterator<Row> rows) {
+        return new Iterator<>() {
+            private Iterator<Row> batch = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                return batch.hasNext() || rows.hasNext();
+            }
+
+            @Override
+            public Row next() {
+                if (!batch.hasNext()) {
+                    List<Row> taken = new ArrayList<>();
+                    while (rows.hasNext() && taken.size() < BATCH) {
+                        taken.add(rows.next());
+                    }
+                    batch = scored(taken).iterator();
+                }
+                return batch.next();
+            }
+        };
+    }
+
+    private List<Row> scored(List<Row> rows) {
+        List<Row> valid = rows.stream().filter(PairScorer::isValid).toList();
+        List<Problem> pairs = valid.stream().map(reader::problem).toList();
+        List<Margin> main = margins(MAIN, pairs, i -> true);
+        List<Margin> gold = margins(GOLD, pairs, i -> main.get(i).failure().isEmpty());
+        List<Margin> judge = margins(
+                JUDGE,
+                pairs,
+                i -> !Double.isNaN(gold.get(i).value())
+                        && ConsistencyRule.needsJudge(
+                                main.get(i).value(), gold.get(i).value()));
+        Iterator<Row> scored = IntStream.range(0, valid.size())
+                .mapToObj(i -> scored(valid.get(i), pairs.get(i), main.get(i), gold.get(i), judge.get(i)))
+                .iterator();
+        List<Row> all = new ArrayList<>();
+        for (Row row : rows) {
+            all.add(
+                    isValid(row)
+                            ? scored.next()
+                            : RowFactory.create(row.getAs(Rows.COLUMNS), false, row.getAs(Rows.FAILURE), null));
+        }
+        return all;
+    }
+
+    private static boolean isValid(Row row) {
+        return row.getAs(Rows.FAILURE) == null;
+    }
+
+    private Row scored(Row row, Problem pair, Margin main, Margin gold, Margin judge) {
+        String failure = Stream.of(main, gold, judge)
+                .map(Margin::failure)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse(null);
+        Evidence evidence = new Evidence(
+                main.value(),
+                main.deviation(),
+                gold.value(),
+                judge.value(),
+                preference(pair).probability());
+        return RowFactory.create(row.getAs(Rows.COLUMNS), true, failure, failure == null ? evidence.row() : null);
+    }
+
+    /** Returns a reward's margin of each pair; none where it is not wanted, or if there is no such reward. */
+    private List<Margin> margins(int reward, List<Problem> pairs, IntPredicate isWanted) {
+        if (reward >= rewards.size()) {
+            return Collections.nCopies(pairs.size(), Margin.NONE);
+        }
+        TextScorer scorer = new TextScorer(rewards.get(reward), text -> new int[0]);
+        List<List<Group>> groups = IntStream.range(0, pairs.size())
+                .mapToObj(i -> isWanted.test(i) ? groups(scorer, pairs.get(i)) : List.<Group>of())
+                .toList();
+        List<ScoredGroup> scored =
+                scorer.rewards().score(groups.stream().flatMap(List::stream).toList());
+        List<Margin> margins = new ArrayList<>();
+        int from = 0;
+        for (List<Group> own : groups) {
+            margins.add(own.isEmpty() ? Margin.NONE : Margin.of(scored.subList(from, from + own.size())));
+            from += own.size();
+        }
+        return margins;
+    }
+
+    /**
+     * One group lets a judge compare the two. But a completion with reasoning or tool calls travels with the problem,
+     * so it needs a group of its own.
+     */
+    private List<Group> groups(TextScorer scorer, Problem pair) {
+        Preference texts = preference(pair);
+        // Seeds a reward by content, so that scores do not depend on partitions.
+        int ordinal = (pair.id() + texts.chosen() + texts.rejected()).hashCode() & Integer.MAX_VALUE;
+        if (Stream.of(ReservedExtra.CHOSEN, ReservedExtra.REJECTED).noneMatch(pair.extra()::containsKey)) {
+            return List.of(scorer.group(ordinal, pair, List.of(texts.chosen(), texts.rejected()), Map.of()));
+        }
+        return List.of(
+                scorer.group(
+                        ordinal, ReservedExtra.side(pair, ReservedExtra.CHOSEN), List.of(texts.chosen()), Map.of()),
+                scorer.group(
+                        ordinal,
+                        ReservedExtra.side(pair, ReservedExtra.REJECTED),
+                        List.of(texts.rejected()),
+                        Map.of()));
+    }
+
+    private Preference preference(Problem pair) {
+        return reader.settings().preference(pair, new Seed(0));
+    }
+}

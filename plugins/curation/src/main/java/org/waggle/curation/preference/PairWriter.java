@@ -1,0 +1,124 @@
+package org.waggle.curation.preference;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.function.MapPartitionsFunction;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.types.StructType;
+import org.waggle.common.storage.SerializableStorage;
+import org.waggle.common.storage.Storage;
+import org.waggle.curation.preference.Decision.Action;
+import org.waggle.driver.dataset.schema.BadRow;
+import org.waggle.driver.dataset.schema.ColumnPath;
+import org.waggle.driver.dataset.schema.RowValues;
+import org.waggle.executor.task.RowTask;
+
+/**
+ * Decides on the {@link Rows#SCORED} rows of a partition, and writes each to its file of kept or of dropped rows, with
+ * the decision in the column {@link #COLUMN}. A retried task replaces both files.
+ *
+ * @param columns the dataset's column of each role
+ * @param flips whether a contradicted pair is flipped, and not dropped
+ * @param folder the output folder
+ */
+record PairWriter(Rule rule, Map<String, String> columns, boolean flips, String folder, SerializableStorage hadoop)
+        implements MapPartitionsFunction<Row, Row> {
+    static final String COLUMN = "curation";
+    static final String KEPT = "kept";
+    static final String DROPPED = "dropped";
+
+    /** What a partition returns: its number of rows for each decision. */
+    static final StructType COUNTS = StructType.fromDDL("action STRING, reason STRING, pairs BIGINT");
+
+    @Override
+    public Iterator<Row> call(Iterator<Row> rows) {
+        Storage storage = hadoop.open();
+        Map<List<String>, Long> counts = new HashMap<>();
+        storage.replaceBy(
+                file(KEPT),
+                kept -> storage.replaceBy(file(DROPPED), dropped -> {
+                    try (Writer keptLines = open(storage, kept);
+                            Writer droppedLines = open(storage, dropped)) {
+                        while (rows.hasNext()) {
+                            Decision decision = write(rows.next(), keptLines, droppedLines);
+                            counts.merge(List.of(decision.action().label(), decision.reason()), 1L, Long::sum);
+                        }
+                    }
+                }));
+        return counts.entrySet().stream()
+                .map(count ->
+                        RowFactory.create(count.getKey().get(0), count.getKey().get(1), count.getValue()))
+                .iterator();
+    }
+
+    private Path file(String kind) {
+        return new Path(
+                new Path(folder, kind), String.format(Locale.ROOT, "part-%05d.jsonl", TaskContext.getPartitionId()));
+    }
+
+    private static Writer open(Storage storage, Path file) {
+        return new BufferedWriter(new OutputStreamWriter(storage.create(file), UTF_8));
+    }
+
+    private Decision write(Row scored, Writer kept, Writer dropped) throws IOException {
+        Decision decision = decide(scored);
+        ObjectNode row = Rows.parse(scored.getAs(Rows.COLUMNS));
+        if (decision.action() == Action.FLIPPED) {
+            flip(row);
+        }
+        ObjectNode audit =
+                row.putObject(COLUMN).put("action", decision.action().label()).put("reason", decision.reason());
+        Row evidence = scored.getAs(Rows.EVIDENCE);
+        if (evidence == null) {
+            audit.put("error", scored.<String>getAs(Rows.FAILURE));
+        } else {
+            Evidence.of(evidence).margins().forEach(audit::put);
+        }
+        new TreeMap<>(decision.targets()).forEach(audit::put);
+        (decision.action() == Action.DROPPED ? dropped : kept)
+                .append(row.toString())
+                .append('\n');
+        return decision;
+    }
+
+    private Decision decide(Row scored) {
+        Row evidence = scored.getAs(Rows.EVIDENCE);
+        if (evidence == null) {
+            boolean isValid = scored.<Boolean>getAs(Rows.VALID);
+            return new Decision(Action.DROPPED, isValid ? "a reward failed" : "the row is invalid, tied or empty");
+        }
+        Decision decision = rule.decide(Evidence.of(evidence));
+        return flips ? decision : decision.withoutFlip();
+    }
+
+    private void flip(ObjectNode row) {
+        String chosen = name(row, RowTask.CHOSEN);
+        String rejected = name(row, RowTask.REJECTED);
+        row.set(rejected, row.replace(chosen, row.get(rejected)));
+    }
+
+    /** A row may spell a column in another case. */
+    private String name(ObjectNode row, String role) {
+        try {
+            return ColumnPath.step(RowValues.names(row), columns.getOrDefault(role, role))
+                    .orElseThrow()
+                    .column();
+        } catch (BadRow e) {
+            throw new IllegalStateException("A validated row is invalid", e);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.waggle.curation.preference;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.UncheckedIOException;
+import org.apache.spark.sql.types.StructType;
+
+/** The rows that pass between the stages of a curation. */
+final class Rows {
+    /** The dataset's row as a JSON object. */
+    static final String COLUMNS = "columns";
+
+    /** The exact types of its values as a JSON object, for Python rewards. */
+    static final String TYPED = "typed";
+
+    /** Why the row is invalid or has no score; otherwise null. */
+    static final String FAILURE = "failure";
+
+    /** Its {@link Evidence}; null if it is invalid or has no score. */
+    static final String EVIDENCE = "evidence";
+
+    /** Whether it is a valid pair. */
+    static final String VALID = "valid";
+
+    static final StructType READ =
+            new StructType().add(COLUMNS, "STRING").add(TYPED, "STRING").add(FAILURE, "STRING");
+
+    static final StructType SCORED = new StructType()
+            .add(COLUMNS, "STRING")
+            .add(VALID, "BOOLEAN")
+            .add(FAILURE, "STRING")
+            .add(EVIDENCE, Evidence.SCHEMA);
+
+    /** Numbers keep their digits. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
+
+    private Rows() {}
+
+    static ObjectNode parse(String json) {
+        try {
+            return (ObjectNode) JSON.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
