@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.spi.ActivityReporter;
 import org.waggle.driver.metrics.MetricsLine;
 
 /**
@@ -29,18 +30,21 @@ public final class Hints {
             new GradientExplosion(10, 5),
             new Overfitting(0.02),
             new SkippedRows(),
-            new RewardZero(5),
-            StaysZero.CRITIQUES,
-            StaysZero.UNLABELLED_PAIRS,
-            StaysZero.ORACLE_QUERIES);
+            new RewardZero(5));
 
     private final Map<String, RecentMetrics> recents = new HashMap<>();
     private final Map<Symptom, Integer> lastSeen = new HashMap<>();
 
     private final Map<String, PhaseRecipe> phases = new HashMap<>();
+    private final List<Hint> ofComponents;
 
-    /** Watches a run with these phases; lines of any other phase get every hint. */
-    public Hints(List<PhaseRecipe> phases) {
+    /** Watches a run with these phases and components; lines of any other phase get every hint. */
+    public Hints(List<PhaseRecipe> phases, List<ActivityReporter> components) {
+        ofComponents = components.stream()
+                .map(ActivityReporter::activity)
+                .distinct()
+                .<Hint>map(StaysZero::new)
+                .toList();
         phases.forEach(phase -> this.phases.put(phase.name(), phase));
     }
 
@@ -86,9 +90,10 @@ public final class Hints {
                 .flatMap(name -> Stream.of(new FailingTool(name), new ConstantTool(name)));
     }
 
-    private static Stream<Hint> candidates(RecentMetrics recent) {
+    private Stream<Hint> candidates(RecentMetrics recent) {
         Stream<Hint> differences = Stream.of(TrlDifference.values()).map(DiffersFromTrl::new);
-        return Stream.of(ofTools(recent), ALL.stream(), differences).flatMap(hints -> hints);
+        return Stream.of(ofTools(recent), ALL.stream(), ofComponents.stream(), differences)
+                .flatMap(hints -> hints);
     }
 
     private RecentMetrics remember(MetricsLine line) {

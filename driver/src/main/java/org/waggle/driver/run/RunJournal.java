@@ -17,8 +17,10 @@ import org.waggle.common.checkpoint.Manifest;
 import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.WeightedSums;
 import org.waggle.common.recipe.AuxiliaryGeneration;
+import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.NodeRecipe;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.storage.JsonLinesLog;
 import org.waggle.driver.hint.Hints;
 import org.waggle.driver.loop.Journal;
@@ -88,7 +90,7 @@ final class RunJournal implements Journal {
         this.stop = instruments.stop();
         this.listener = instruments.listener();
         this.lines = new ArrayList<>(lines);
-        this.hints = new Hints(recipe.phases());
+        this.hints = new Hints(recipe.phases(), Components.find(recipe, ActivityReporter.class));
         lines.forEach(hints::next);
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.spi.ActivityReporter.Activity;
 import org.waggle.driver.metrics.MetricsLine;
 
 class HintsTest {
@@ -26,7 +27,9 @@ class HintsTest {
             "no completion was rewarded for 5 steps: the task is too hard, or the reward cannot"
                     + " parse the answers; inspect the rollouts, and try a longer SFT warm-up or easier problems";
 
-    private final Hints hints = new Hints(List.of());
+    private final Hints hints = new Hints(
+            List.of(),
+            List.of(() -> new Activity("kept", 1, "keep more"), () -> new Activity("queries", 2, "ask more")));
 
     @Test
     void aHealthyStepGivesNone() {
@@ -36,12 +39,11 @@ class HintsTest {
 
     @Test
     void aMethodWithoutEffectIsReported() {
-        assertThat(next(1, Map.of("oracle/queries", 0.0, "critiques/kept", 0.0)))
+        assertThat(next(1, Map.of("queries", 0.0, "kept", 0.0)))
                 .singleElement()
                 .asString()
-                .startsWith("critiques/kept is 0");
-        assertThat(next(2, Map.of("oracle/queries", 0.0, "critiques/kept", 1.0)))
-                .containsExactly("oracle/queries is 0: pr-lsvi learns nothing; lower its threshold or ridge");
+                .startsWith("kept is 0");
+        assertThat(next(2, Map.of("queries", 0.0, "kept", 1.0))).containsExactly("queries is 0: ask more");
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
+import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.prompt.Transcript;
@@ -50,7 +51,7 @@ public record ContrastiveRubrics(
         @Doc("Template that requests a rubric, with the placeholders {prompt}, {chosen}, {rejected} and {question};"
                 + " empty for the built-in one.")
         String prompt)
-        implements JudgeWrapper {
+        implements JudgeWrapper, ActivityReporter {
     private static final int COPIED_WORDS = 8;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
     private static final String TEMPLATE = """
@@ -92,6 +93,11 @@ public record ContrastiveRubrics(
      * @param failure why the judge's responses could not be read; empty if they could
      */
     private record Attempt(String rubric, List<Critique> critiques, String failure) {}
+
+    @Override
+    public Activity activity() {
+        return Critique.KEPT;
+    }
 
     @Override
     public Scores score(Group group, StepContext context) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.waggle.common.data.Group;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
+import org.waggle.common.spi.ActivityReporter.Activity;
 import org.waggle.executor.reward.judge.TextGenerator;
 
 /**
@@ -23,6 +24,11 @@ import org.waggle.executor.reward.judge.TextGenerator;
  * @param kept whether it is selected for SFT
  */
 record Critique(String prompt, String completion, boolean correct, boolean hinted, boolean kept) {
+    static final Activity KEPT = new Activity(
+            "critiques/kept",
+            1,
+            "judge-sft needs responses with the correct verdict and in the format of the judge's key reasoning; see extra['critiques'] in the rollouts");
+
     private static final String COLUMN = "critiques";
 
     /** Returns a correct response that is selected for SFT. */
@@ -58,7 +64,7 @@ record Critique(String prompt, String completion, boolean correct, boolean hinte
                         "",
                         true,
                         critiques.isEmpty() ? Map.of() : column(critiques, generator),
-                        Map.of("critiques/kept", List.of(kept))));
+                        Map.of(KEPT.metric(), List.of(kept))));
         return new Scores(values, new double[group.size()][0], remarks);
     }
 }

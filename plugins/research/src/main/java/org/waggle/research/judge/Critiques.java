@@ -16,6 +16,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.OneLine;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.executor.reward.judge.GenerationRequest;
@@ -48,7 +49,7 @@ public record Critiques(
 
         @Default("false") @Doc("Whether to keep no critique of an example that was judged correctly every time.")
         boolean skipEasy)
-        implements JudgeWrapper {
+        implements JudgeWrapper, ActivityReporter {
 
     /** Validates the keys. */
     public Critiques {
@@ -61,6 +62,11 @@ public record Critiques(
                 "must be empty; for steps, use type: process-judge");
         Check.that(samples >= 1, "samples", samples, "must be >= 1");
         Check.that(!skipEasy || samples > 1, "samples", samples, "must be > 1 with skip-easy");
+    }
+
+    @Override
+    public Activity activity() {
+        return Critique.KEPT;
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.ActivityReporter;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
@@ -55,7 +56,7 @@ public record PosteriorReward(
 
         @Default("0.1") @Doc("Precision of the prior of each weight, > 0. A higher one trusts the reward model more.")
         double ridge)
-        implements LearnedReward, ModelJudge {
+        implements LearnedReward, ModelJudge, ActivityReporter {
     /** The covariance has the square of this many values, and is broadcast in every step. */
     private static final int MAX_DIMENSIONS = 256;
 
@@ -74,6 +75,11 @@ public record PosteriorReward(
 
     /** Until the first query, and so in evaluations, these are the reward model's own scores. */
     @Override
+    public Activity activity() {
+        return new Activity("oracle/queries", 2, "pr-lsvi learns nothing; lower its threshold or ridge");
+    }
+
+    @Override
     public Scores score(Group group, byte[] state, StepContext context) {
         PosteriorState known = new PosteriorState(state);
         List<Embedded> completions = embed(group);
@@ -85,7 +91,8 @@ public record PosteriorReward(
                 "",
                 true,
                 Map.of(),
-                Map.of("oracle/queries", List.of(known.queries()), "oracle/labels", List.of((double) known.labels())));
+                Map.of(activity().metric(), List.of(known.queries()), "oracle/labels", List.of((double)
+                        known.labels())));
         return new Scores(scores, new double[scores.length][0], Collections.nCopies(scores.length, counts));
     }
 
