@@ -25,7 +25,7 @@
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Fixed, so that the same sources give the same bytes. -->
+    <!-- Fixed for reproducible builds. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <spark.version>4.1.1</spark.version>
@@ -34,7 +34,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.17</scala.version>
     <hadoop.version>3.4.2</hadoop.version>
-    <!-- What hadoop-aws is built with; for tests of S3A alone. -->
+    <!-- The version that hadoop-aws is built with; only for S3A tests. -->
     <aws.version>2.29.52</aws.version>
     <arrow.version>18.3.0</arrow.version>
     <flatbuffers.version>25.2.10</flatbuffers.version>
@@ -50,14 +50,14 @@
 
     <djl.version>0.35.1</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
-    <!-- Whose libtorch is taken, in DJL's words: this machine's, by the profiles below. Another's with -Dplatform=linux-aarch64. -->
+    <!-- DJL's name of the libtorch platform. The profiles below detect it; override it with -Dplatform=linux-aarch64. -->
     <platform>linux-x86_64</platform>
     <picocli.version>4.7.7</picocli.version>
-    <!-- Numbers of any precision, complex ones and their functions too: the reward math. -->
+    <!-- Arbitrary-precision real and complex arithmetic, for the math reward. -->
     <apfloat.version>1.14.0</apfloat.version>
-    <!-- Tries requests again, with growing pauses: the reward http. -->
+    <!-- Retries with backoff, for the http reward. -->
     <failsafe.version>3.3.2</failsafe.version>
-    <!-- Regular expressions in linear time: their texts are the policy's. -->
+    <!-- Linear-time regular expressions, since they run on the policy's output. -->
     <re2j.version>1.8</re2j.version>
     <!-- 2.x and later want Jackson 3; Spark ships 2. -->
     <json-schema.version>1.5.9</json-schema.version>
@@ -67,7 +67,7 @@
     <!-- What the MCP SDK brings. -->
     <reactor.version>3.9.0-RC1</reactor.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <!-- What progressbar brings. -->
+    <!-- Matches progressbar's dependency. -->
     <jline.version>3.29.0</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -78,11 +78,11 @@
     <!-- The version that japicmp and Spark use. -->
     <javassist.version>3.30.2-GA</javassist.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- As Testcontainers has it. -->
+    <!-- Matches Testcontainers' dependency. -->
     <docker-java.version>3.7.1</docker-java.version>
-    <!-- Helm itself, as a native library: the chart's tests. -->
+    <!-- Helm as a native library, for the chart's tests. -->
     <helm.version>0.0.21</helm.version>
-    <!-- As Spark's libraries have it. -->
+    <!-- Matches Spark's dependency. -->
     <protobuf.version>4.33.0</protobuf.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -132,7 +132,7 @@
 
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
       <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><version>${spark.version}</version></dependency>
-      <!-- For its interfaces, which are those of every 4.1; all that they need is there. -->
+      <!-- Only its interfaces are used. They are the same in every 4.1 release, and need no further dependencies. -->
       <dependency>
         <groupId>org.apache.spark</groupId><artifactId>spark-mllib_${scala.binary.version}</artifactId><version>${spark-ml.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -141,7 +141,7 @@
         <groupId>org.apache.spark</groupId><artifactId>spark-mllib-local_${scala.binary.version}</artifactId><version>${spark-ml.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- Spark's serializer loads all types of its ML where it finds one. -->
+      <!-- Spark's serializer loads all ML types if it finds one. -->
       <dependency>
         <groupId>org.scalanlp</groupId><artifactId>breeze_${scala.binary.version}</artifactId><version>2.1.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -299,7 +299,7 @@
                     <exclude>org.mockito:*</exclude>
                     <!-- Its licence terms do not suit us; seeded parameterized tests do the same. -->
                     <exclude>net.jqwik:*</exclude>
-                    <!-- Records say it in plain Java. -->
+                    <!-- Use records instead. -->
                     <exclude>org.projectlombok:*</exclude>
                   </excludes>
                 </bannedDependencies>
@@ -383,9 +383,9 @@
             <configuration>
               <failOnWarning>true</failOnWarning>
               <ignoredUsedUndeclaredDependencies>
-                <!-- Spark splits its public classes over artifacts as it likes (sql-api, common-utils, …); we name core and sql. -->
+                <!-- Spark moves public classes between artifacts (sql-api, common-utils, …); we declare only core and sql. -->
                 <dependency>org.apache.spark:*</dependency>
-                <!-- Its version is Spark's to choose; Java code meets it as Tuple2 and Function1. -->
+                <!-- Spark sets its version; we use only types such as Tuple2 and Function1. -->
                 <dependency>org.scala-lang:scala-library</dependency>
                 <!-- Comes with jackson-databind in one version through the BOM. -->
                 <dependency>com.fasterxml.jackson.core:*</dependency>
@@ -400,11 +400,11 @@
                 <dependency>org.jspecify:jspecify</dependency>
                 <dependency>org.junit.jupiter:*</dependency>
                 <dependency>org.assertj:assertj-core</dependency>
-                <!-- Found at run time only: Arrow's allocator, Hadoop's relocated libraries, libtorch, what Spark ML stands on. -->
+                <!-- Loaded only at run time: Arrow's allocator, Hadoop's relocated libraries, libtorch and Spark ML's dependencies. -->
                 <dependency>org.apache.arrow:arrow-memory-netty</dependency>
                 <dependency>org.apache.spark:spark-mllib-local_${scala.binary.version}</dependency>
                 <dependency>org.scalanlp:breeze_${scala.binary.version}</dependency>
-                <!-- What is used of it lies in spark-sql-api, which it brings. -->
+                <!-- The classes that we use are in its dependency spark-sql-api. -->
                 <dependency>org.apache.spark:spark-sql_${scala.binary.version}</dependency>
                 <dependency>org.apache.hadoop:hadoop-client-runtime</dependency>
                 <dependency>ai.djl.pytorch:pytorch-jni</dependency>
@@ -415,7 +415,7 @@
                 <dependency>javax.xml.bind:jaxb-api</dependency>
                 <dependency>com.sun.xml.bind:jaxb-impl</dependency>
                 <dependency>software.amazon.awssdk:*</dependency>
-                <!-- Of type pom: for the order of the build, and for all plugins. -->
+                <!-- These pom dependencies set the build order and pull in all plugins. -->
                 <dependency>org.waggle:waggle-application</dependency>
                 <dependency>org.waggle:waggle-plugins</dependency>
                 <!-- Found by its service file. -->
@@ -500,7 +500,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Jars alone, after a change: what checks the code is left to mvn verify. -->
+    <!-- Builds only the jars, without tests or static checks. -->
     <profile>
       <id>quick</id>
       <properties>

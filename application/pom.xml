@@ -9,7 +9,7 @@
 
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-plugins</artifactId><version>${project.version}</version><type>pom</type></dependency>
-    <!-- Left out of the jar; named so that shared libraries have Spark's versions here too. -->
+    <!-- Not packaged; declared so that shared libraries resolve to Spark's versions. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
   </dependencies>
@@ -33,7 +33,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Its classes are other modules' and libraries', which are looked at where they belong. -->
+            <!-- This module has no classes of its own to analyze. -->
             <id>declared-is-used</id>
             <configuration><skip>true</skip></configuration>
           </execution>
@@ -41,7 +41,7 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <!-- Else the application jar of the last build, old classes and all, would pass for this module's own. -->
+        <!-- Otherwise the previous shaded jar, with its stale classes, would be reused as input. -->
         <configuration><forceCreation>true</forceCreation></configuration>
       </plugin>
       <plugin>
@@ -62,9 +62,9 @@
                   <exclude>commons-codec</exclude>
                   <exclude>org.jline</exclude>
                   <exclude>org.apache.commons:commons-compress</exclude>
-                  <!-- Annotations, for the compiler. -->
+                  <!-- Compile-time annotations. -->
                   <exclude>org.jspecify</exclude>
-                  <!-- These come apart. -->
+                  <!-- These ship as separate jars. -->
                   <exclude>ai.djl.pytorch:pytorch-native-cpu</exclude>
                   <exclude>org.duckdb</exclude>
                 </excludes>
@@ -105,7 +105,7 @@
                 </filter>
               </filters>
               <transformers>
-                <!-- Plugins and engines are services: of each the jar has all that its parts have. -->
+                <!-- Merges the service files of plugins and engines. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>org.waggle.driver.cli.Main</mainClass>
@@ -115,7 +115,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Others' classes are measured where they are built. -->
+      <!-- Coverage is measured in the modules that own the classes. -->
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
     </plugins>
   </build>
@@ -182,7 +182,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- JavaCPP's build for CUDA 12, which is where Maven's artifacts are; DJL has its own as cu128. -->
+    <!-- JavaCPP's CUDA 12 build, which is published as a Maven artifact; DJL calls this flavor cu128. -->
     <profile>
       <id>cuda</id>
       <activation><property><name>libtorch</name><value>cuda</value></property></activation>
@@ -197,7 +197,7 @@
                   <artifactItems combine.self="override">
                     <artifactItem>
                       <groupId>org.bytedeco</groupId><artifactId>pytorch</artifactId><version>${pytorch.version}-1.5.12</version><classifier>linux-x86_64-gpu</classifier>
-                      <!-- DJL loads every file of the folder: none of JavaCPP's binding. -->
+                      <!-- DJL loads every file in the folder, so JavaCPP's binding is left out. -->
                       <includes>**/libtorch*.so,**/libc10*.so,**/libgomp*</includes>
                       <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
                     </artifactItem>

@@ -9,19 +9,19 @@
 
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- Recipes are read from its node tree, whose every node knows its line. -->
+    <!-- Its node tree has the line numbers for recipe errors. -->
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
 
-    <!-- Spark brings these at run time. -->
+    <!-- Provided by Spark at run time. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>provided</scope></dependency>
-    <!-- The headers of Arrow's messages, for batches of strangers. -->
+    <!-- Parses Arrow message headers in batches from untrusted peers. -->
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-format</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.google.flatbuffers</groupId><artifactId>flatbuffers-java</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><scope>provided</scope></dependency>
-    <!-- hadoop-client-api is relocated code that finds its own libraries here. -->
+    <!-- The relocated dependencies of hadoop-client-api. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

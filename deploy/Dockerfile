@@ -2,7 +2,7 @@
 #   mvn -B -ntp -Pimage -DskipTests package && docker build -f deploy/Dockerfile -t waggle:0.1.0 .
 # To add packages for Python rewards: --build-arg PIP_PACKAGES='numpy math-verify==0.8.0'.
 # For Spark 3.5: docs/deploy/platforms.md. For GPUs: docs/deploy/gpu.md.
-# A base without a JDK, where there is no registry, or none of its compilers is wanted: deploy/base.sh.
+# To build a base image without a JDK or without a registry: deploy/base.sh.
 ARG BASE=apache/spark:4.1.1-scala2.13-java17-python3-ubuntu
 
 FROM ${BASE} AS made
@@ -14,15 +14,15 @@ COPY ${NATIVES}/ /opt/waggle/libtorch/
 COPY ${TARGET}/waggle-*.jar /opt/waggle/waggle.jar
 COPY ${TARGET}/native/duckdb_jdbc-*.jar /opt/duckdb_jdbc.jar
 COPY recipes/ /opt/waggle/recipes/
-# Not below Spark's conf: Spark mounts a folder of its own over that one in every pod.
+# Not in Spark's conf folder, which Spark mounts over in every pod.
 COPY driver/src/main/resources/log4j2-waggle.properties /opt/waggle/log4j2.properties
 COPY deploy/gpus.sh deploy/entrypoint.sh deploy/decom.sh /opt/waggle/
-# A session on this very image: what DJL unpacks lies in it, so that nothing is written at run time; and an image that can't load libtorch isn't made.
+# Run a session at build time: DJL then unpacks nothing at run time, and the build fails if libtorch cannot load.
 RUN cd /tmp && SPARK_LOCAL_IP=127.0.0.1 /opt/spark/bin/spark-submit --master 'local[1]' --conf spark.ui.enabled=false \
       --class org.waggle.driver.cli.Main /opt/waggle/waggle.jar doctor /opt/waggle/recipes/arithmetic-grpo.yaml --run /tmp/runs/try && \
     chmod -R a+rX,go-w /opt/waggle /opt/duckdb_jdbc.jar && chmod a+x /opt/waggle/*.sh
 
-# A stage of its own: a layer that only changes the rights of libtorch would have it a second time.
+# A separate stage, because a layer that only changed libtorch's permissions would store a second copy.
 FROM ${BASE}
 USER root
 ENV SPARK_HOME=/opt/spark \
@@ -46,8 +46,8 @@ RUN set -f && PIP_BREAK_SYSTEM_PACKAGES=1 python3 -m pip install --no-cache-dir 
     find /opt/spark/ -path '*/python/lib/*.zip' >"$(python3 -c 'import site; print(site.getsitepackages()[0])')/spark.pth"
 COPY --from=made /opt/waggle /opt/waggle
 COPY --from=made /opt/duckdb_jdbc.jar /opt/spark/jars/
-# Java asks the system for the user's name, and Hadoop lets nobody in who has none.
-# Spark looks for decom.sh there, and Apache's needs programs that a small base lacks.
+# Hadoop rejects a user without a name, which Java looks up in the system.
+# Spark expects decom.sh at this path, and its own version needs programs that a small base image lacks.
 RUN mkdir -p /opt/spark/work-dir && chown 185:0 /opt/spark/work-dir && chmod g+w /opt/spark/work-dir && \
     ln -sf /opt/waggle/decom.sh /opt/decom.sh && \
     { getent passwd 185 || echo 'spark:x:185:0:spark:/opt/spark/work-dir:/usr/sbin/nologin' >>/etc/passwd; }

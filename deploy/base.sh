@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Makes a base image for deploy/Dockerfile where no registry is at hand: Debian 12 without a compiler, Java 17 (headless), Python, tini,
+# Builds a base image for deploy/Dockerfile without a registry: Debian 12 without a compiler, Java 17 (headless), Python, tini,
 # and the Spark in PyPI's pyspark. Needs root, mmdebstrap, pip and docker.
 #   deploy/base.sh IMAGE        then: docker build -f deploy/Dockerfile --build-arg BASE=IMAGE -t waggle:0.1.0 .
 #
 #   SPARK_VERSION    the version of pyspark: 3.5.x, or 4.0.x to 4.3.x (default: 4.1.1)
-#   SPARK_HOME       take this Spark distribution instead
+#   SPARK_HOME       use this Spark distribution instead
 set -euo pipefail
 
 image=${1:?Missing value: the name of the image (deploy/base.sh spark-base:4.1.1)}
@@ -21,7 +21,7 @@ if [[ -z ${SPARK_HOME:-} ]]; then
   SPARK_HOME=$folder/spark
 fi
 
-# Without documents and translations; Java's package wants a folder of them to be there.
+# Omit documentation and translations, except for a folder that the Java package requires.
 mmdebstrap --variant=essential --include=openjdk-17-jre-headless,tini,python3-pip,libnss-wrapper \
   --essential-hook='mkdir -p "$1/usr/share/man/man1"' \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Kubernetes runs it in an executor that is to leave (spark.kubernetes.decommission.script): Java moves its blocks, and the pod waits until it has ended.
+# Decommissions an executor (spark.kubernetes.decommission.script): the JVM migrates its blocks, and the pod waits for it to exit.
 for process in /proc/[0-9]*; do
   read -r name 2>/dev/null <"$process/comm" || continue
   if [[ $name == java ]] && grep -q KubernetesExecutorBackend "$process/cmdline"; then

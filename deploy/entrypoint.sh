@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Takes the arguments that Spark gives a driver or an executor container on Kubernetes; anything else is a command of Waggle, or a program.
+# Accepts the arguments that Spark passes to driver and executor containers on Kubernetes, a Waggle command, or any program.
 set -euo pipefail
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 init=()
 command -v tini >/dev/null && init=(tini -s --)
 
-# A user that the image doesn't know (some clusters choose one) has no home to write to.
+# Some clusters assign an arbitrary user, who has no writable home.
 [[ ${HOME:-/} != / ]] || export HOME=/tmp
 
 # Hadoop refuses a user without a name, and /etc/passwd is read-only.
@@ -19,7 +19,7 @@ fi
 [[ -z ${WAGGLE_FILES:-} ]] ||
   find -L "$WAGGLE_FILES" -maxdepth 1 -type f -exec cp -L -t . {} +
 
-# A Spark without Hadoop finds it here; spark-submit reads the variable itself.
+# Hadoop's class path for Hadoop-free Spark builds; spark-submit reads the variable itself.
 [[ -z ${HADOOP_HOME:-} || -n ${SPARK_DIST_CLASSPATH:-} ]] || SPARK_DIST_CLASSPATH=$("$HADOOP_HOME/bin/hadoop" classpath)
 export SPARK_DIST_CLASSPATH=${SPARK_DIST_CLASSPATH:-}
 

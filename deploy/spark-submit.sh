@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Runs Waggle by spark-submit: on any master, with the driver here (client) or on the cluster (cluster).
+# Runs Waggle with spark-submit on any master, with the driver here (client) or on the cluster (cluster).
 #   deploy/spark-submit.sh [OPTIONS OF SPARK-SUBMIT] RECIPE [OPTIONS OF TRAIN]
 #   deploy/spark-submit.sh [OPTIONS OF SPARK-SUBMIT] COMMAND …
 #   deploy/spark-submit.sh --master yarn --deploy-mode cluster --num-executors 4 recipes/arithmetic-grpo.yaml --run hdfs:///runs/a
 #
 #   SPARK_HOME       Spark 3.5 or 4.0 to 4.3; without it, spark-submit from the PATH
-#   WAGGLE_JAR       the application jar, also as local:/// or on a path that Hadoop knows (default: built for that Spark)
+#   WAGGLE_JAR       the application jar, also as local:/// or a Hadoop path (default: built for that Spark)
 #   WAGGLE_NATIVES   jars of libtorch and DuckDB for driver and executors, separated by commas (default: those beside the built jar);
-#                    "none" where an image, Spark's folder jars or PYTORCH_LIBRARY_PATH has them
+#                    "none" if the image, Spark's jars folder or PYTORCH_LIBRARY_PATH has them
 set -euo pipefail
 
 root=$(cd -P "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
@@ -33,7 +33,7 @@ java_of_spark_home() (
   [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) =~ version\ \"(1\.)?([0-9]+) ]] && echo "${BASH_REMATCH[2]}"
 )
 
-# The application jar is good while no source is newer.
+# The application jar is reused unless a source file is newer.
 application_jar() {
   local jar
   jar=$(find "$root/application/target$variant" -maxdepth 1 -name 'waggle-*.jar' -print -quit 2>/dev/null || true)
@@ -47,7 +47,7 @@ application_jar() {
 submit=${SPARK_HOME:+$SPARK_HOME/bin/}spark-submit
 command -v "$submit" >/dev/null || die "Cannot find $submit (set SPARK_HOME to a Spark distribution, or put its bin on the PATH)"
 
-# What spark-submit takes stands before the recipe or command; of its options only these have no value.
+# Options before the recipe or command go to spark-submit. Only the flags listed here take no value.
 options=() jars='' java='' cluster=
 while (($# > 0)) && [[ $1 == -* ]]; do
   case $1 in
@@ -62,7 +62,7 @@ while (($# > 0)) && [[ $1 == -* ]]; do
   [[ $name != -c ]] || name=--conf
   case "$name $value" in
     --jars\ *) jars+=${jars:+,}$value ;;
-    # Given to spark-submit together with ours: it takes one such option.
+    # Merged with ours, because spark-submit accepts this option only once.
     --driver-java-options\ * | --conf\ spark.driver.extraJavaOptions=*) java+=" ${value#spark.driver.extraJavaOptions=}" ;;
     *)
       options+=("$name" "$value")
@@ -83,13 +83,13 @@ fi
 [[ $1 != *.yaml && $1 != *.yml ]] || set -- train "$@"
 arguments=("$@")
 if [[ -n $cluster ]]; then
-  # The driver has no such file: the recipe travels in the command.
+  # A remote driver cannot read the file, so pass the recipe inline.
   for i in "${!arguments[@]}"; do
     file=${arguments[i]}
     [[ $file != *.y*ml || ! -f $file ]] ||
       arguments[i]="data:;name=$(basename "$file" | tr -c 'A-Za-z0-9._\n-' _);base64,$(base64 <"$file" | tr -d '\n')"
   done
-  # A standalone cluster starts a driver without what Spark's own modules need of Java; elsewhere it is said twice.
+  # Standalone clusters start the driver without the module options that Spark needs; elsewhere these are redundant.
   opens=
   for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \
     java.util.concurrent.atomic jdk.internal.ref sun.nio.ch sun.nio.cs sun.security.action sun.util.calendar; do
@@ -97,7 +97,7 @@ if [[ -n $cluster ]]; then
   done
   options=(--driver-java-options "$opens-Djdk.reflect.useDirectMethodHandle=false$java" ${options[@]+"${options[@]}"})
 else
-  # A file, because spark-submit's Java begins to log before it has our jar; what is given by hand comes later and wins.
+  # A file, because spark-submit logs before it loads our jar. The user's options come later and take precedence.
   options=(--driver-java-options "\"-Dlog4j2.configurationFile=$root/driver/src/main/resources/log4j2-waggle.properties\"$java" ${options[@]+"${options[@]}"})
   [[ ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} == *[Uu][Tt][Ff]* ]] || export LC_ALL=C.UTF-8
   export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}

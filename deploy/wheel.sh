@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the Python package, with all that it needs but PySpark and Java, and prints the path of the wheel:
+# Builds the Python package, with all dependencies except PySpark and Java, and prints the path of the wheel:
 #   pip install "$(deploy/wheel.sh)"
 set -euo pipefail
 

@@ -22,10 +22,10 @@
     <dependency><groupId>ai.djl.pytorch</groupId><artifactId>pytorch-jni</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>ai.djl.pytorch</groupId><artifactId>pytorch-native-cpu</artifactId><classifier>${platform}</classifier><scope>runtime</scope></dependency>
 
-    <!-- Spark brings these at run time. -->
+    <!-- Provided by Spark at run time. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>test</scope></dependency>
-    <!-- What org.waggle.common.arrow needs in tests; no class of this module names Arrow. -->
+    <!-- Needed by org.waggle.common.arrow in tests; this module does not use Arrow directly. -->
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -33,7 +33,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- TorchScript sources travel as they are; the archive is packed from them when the engine starts. -->
+      <!-- TorchScript ships as source, and is packed into an archive when the engine starts. -->
       <resource><directory>src/main/torchscript</directory><targetPath>torchscript</targetPath></resource>
     </resources>
     <plugins>
@@ -41,7 +41,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The contracts of the axes, which the components of plugins keep too. -->
+            <!-- The contract tests of the extension points, shared with plugins. -->
             <id>contracts</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
@@ -66,7 +66,7 @@
             <id>declared-is-used</id>
             <configuration>
               <ignoredUnusedDeclaredDependencies combine.children="append">
-                <!-- Behind the codecs of org.waggle.common.arrow, at run time only. -->
+                <!-- Used only at run time, by the codecs of org.waggle.common.arrow. -->
                 <dependency>org.apache.arrow:arrow-vector</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>

@@ -15,11 +15,11 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- For the order of the build: tests read the jar where it is made. -->
+    <!-- Only sets the build order: tests read the jar from its target folder. -->
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-application</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-minicluster</artifactId><scope>test</scope>
-      <!-- JUnit 4, that Surefire would look for tests of. -->
+      <!-- Excluded so that Surefire does not look for JUnit 4 tests. -->
       <exclusions><exclusion><groupId>junit</groupId><artifactId>junit</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.javassist</groupId><artifactId>javassist</artifactId><scope>test</scope></dependency>
@@ -91,7 +91,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Seeded kills, for as long as one likes, appended to a file: mvn verify -Dwaggle.chaos=FILE -Dwaggle.chaos.seeds=10 -->
+    <!-- Seeded process kills, with results appended to a file: mvn verify -Dwaggle.chaos=FILE -Dwaggle.chaos.seeds=10 -->
     <profile>
       <id>chaos</id>
       <activation><property><name>waggle.chaos</name></property></activation>
@@ -115,7 +115,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What several executors cost, appended to a file: mvn verify -Dwaggle.bench=FILE -->
+    <!-- Cluster benchmarks, with results appended to a file: mvn verify -Dwaggle.bench=FILE -->
     <profile>
       <id>bench</id>
       <activation><property><name>waggle.bench</name></property></activation>
@@ -141,7 +141,7 @@
     <profile>
       <id>yarn</id>
       <dependencies>
-        <!-- What Hadoop's small cluster needs and hadoop-client-minicluster hasn't. -->
+        <!-- Dependencies that hadoop-client-minicluster needs but omits. -->
         <dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version><scope>test</scope></dependency>
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.78.1</version><scope>test</scope></dependency>
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.78.1</version><scope>test</scope></dependency>
@@ -189,7 +189,7 @@
       <id>s3</id>
       <activation><property><name>waggle.s3</name></property></activation>
       <dependencies>
-        <!-- Without the SDK as one jar of 600 MB; the parts that S3A uses. -->
+        <!-- Only the SDK modules that S3A uses, instead of the 600 MB bundle. -->
         <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-aws</artifactId><version>${hadoop.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
         <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version><scope>test</scope></dependency>
@@ -222,7 +222,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only what needs a Kubernetes: mvn verify -Pkubernetes, with KUBECONFIG, and kubectl on the PATH -->
+    <!-- Only the Kubernetes tests: mvn verify -Pkubernetes, with KUBECONFIG, and kubectl on the PATH -->
     <profile>
       <id>kubernetes</id>
       <build>
@@ -232,7 +232,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only what needs Docker and the image: mvn verify -Pcontainers -Dwaggle.image=waggle:0.1.0 -->
+    <!-- Only the tests of the Docker image: mvn verify -Pcontainers -Dwaggle.image=waggle:0.1.0 -->
     <profile>
       <id>containers</id>
       <build>
@@ -240,7 +240,7 @@
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <includes><include>**/*InContainers.java</include></includes>
-              <!-- An engine on this machine, which may not reach a registry: no containers of Testcontainers' own. -->
+              <!-- Docker may have no registry access, so Testcontainers must not start containers of its own. -->
               <environmentVariables>
                 <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
                 <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>

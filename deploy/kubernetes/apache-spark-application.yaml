@@ -1,4 +1,4 @@
-# One run, under Apache's Spark operator. What must be in the namespace, and what to edit: spark-application.yaml.
+# One run under Apache's Spark operator. See spark-application.yaml for prerequisites and what to edit.
 apiVersion: spark.apache.org/v1
 kind: SparkApplication
 metadata:
@@ -24,7 +24,7 @@ spec:
     spark.executor.cores: "2"
     spark.executor.memory: 2g
     spark.executor.memoryOverhead: 4g
-    # Of an executor's template Spark doesn't take it.
+    # Spark ignores this setting in the executor's pod template.
     spark.kubernetes.executor.terminationGracePeriodSeconds: 60s
   driverSpec:
     podTemplateSpec: &pod

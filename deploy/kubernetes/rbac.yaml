@@ -1,4 +1,4 @@
-# What a driver may do in its namespace: start, watch and remove its executors, and what belongs to them.
+# Lets a driver create, watch and delete its executors and their resources, in its namespace.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

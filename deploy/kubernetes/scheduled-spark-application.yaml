@@ -1,5 +1,5 @@
-# The next run of a series every night, on what came since the last one, under Kubeflow's spark-operator. What must be in the
-# namespace, and what to edit: spark-application.yaml. The data is where the recipe says unless the arguments do: --set, task.path=file:///runs/sums.
+# Trains every night on the data added since the last run, under Kubeflow's spark-operator. See spark-application.yaml for
+# prerequisites and what to edit. To override the recipe's data path, add the arguments: --set, task.path=file:///runs/sums.
 apiVersion: sparkoperator.k8s.io/v1beta2
 kind: ScheduledSparkApplication
 metadata:
@@ -19,8 +19,8 @@ spec:
     imagePullPolicy: IfNotPresent
     mainClass: org.waggle.driver.cli.Main
     mainApplicationFile: local:///opt/waggle/waggle.jar
-    # Edit both: paths that driver and executors see, and a recipe whose key scheduled says series. Its outcome.json says how a run has ended;
-    # to the operator better, no better and nothing to do are all success.
+    # Edit both paths, which the driver and executors must share. The recipe's `scheduled` must be a series. outcome.json holds a
+    # run's result; the operator sees success whether the model improved, did not improve, or had no new data.
     arguments: [scheduled, "/opt/waggle/recipes/arithmetic-nightly.yaml", --series, "file:///runs/nightly", --always-zero]
     sparkConf:
       spark.authenticate: "true"
@@ -29,7 +29,7 @@ spec:
       spark.network.crypto.saslFallback: "false"
       spark.io.encryption.enabled: "true"
       spark.kubernetes.executor.deleteOnTermination: "true"
-    # Tried again, the same command goes on from the checkpoint of the try before.
+    # A retry resumes from the previous attempt's checkpoint.
     restartPolicy:
       type: OnFailure
       onFailureRetries: 3

@@ -1,5 +1,5 @@
-# One run, under Kubeflow's spark-operator (with its webhook, which is on by default). In the namespace must be: what rbac.yaml makes, and a claim `runs` that
-# driver and executors can mount together (ReadWriteMany) and user or group 185 can write to. Edit image, recipe and sizes.
+# One run under Kubeflow's spark-operator, with its webhook (on by default). The namespace needs rbac.yaml and a ReadWriteMany
+# claim `runs` that user or group 185 can write to. Edit the image, recipe and sizes.
 apiVersion: sparkoperator.k8s.io/v1beta2
 kind: SparkApplication
 metadata:
@@ -12,7 +12,7 @@ spec:
   imagePullPolicy: IfNotPresent
   mainClass: org.waggle.driver.cli.Main
   mainApplicationFile: local:///opt/waggle/waggle.jar
-  # The run's folder is one that driver and executors see: on the claim, or on a file system of Hadoop's. A driver that is started again goes on with it.
+  # The driver and executors must share the run folder, on the claim or a Hadoop file system. A restarted driver resumes the run.
   arguments: [train, /opt/waggle/recipes/arithmetic-grpo.yaml, --run, "file:///runs/arithmetic", --resume, auto]
   sparkConf:
     spark.authenticate: "true"

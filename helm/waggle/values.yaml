@@ -1,9 +1,9 @@
-# Values of a run. README.md has them as a table; values.schema.json refuses others.
+# The values of a run. README.md lists them, and values.schema.json rejects unknown ones.
 
-# The image that deploy/Dockerfile makes; registry and path included. Required.
+# The image built from deploy/Dockerfile, including its registry and path. Required.
 image:
   repository: ""
-  # Either a tag or a digest (sha256:…); a digest can't be moved under a running job.
+  # Either a tag or a digest (sha256:…). Unlike a tag, a digest cannot change during a run.
   tag: ""
   digest: ""
   pullPolicy: IfNotPresent
@@ -11,12 +11,12 @@ image:
   pullSecrets: []
 
 application:
-  # Where the image has the application jar.
+  # The application jar's path in the image.
   jar: local:///opt/waggle/waggle.jar
   # The image's Spark: 3.5.x, or 4.0.x to 4.3.x.
   sparkVersion: 4.1.1
 
-# What is trained: a recipe's text (--set-file recipe.text=my-recipe.yaml), or the name of a ConfigMap that has it as recipe.yaml. One of them.
+# Set one: the recipe's text (--set-file recipe.text=my-recipe.yaml), or the name of a ConfigMap with the key recipe.yaml.
 recipe:
   text: ""
   configMap: ""
@@ -29,18 +29,18 @@ hubToken:
   secret: ""
   key: token
 
-# Folder of the run: on a claim below (file:///runs/first), or on any path that Hadoop knows. Required.
+# The run folder: on one of the claims below (file:///runs/first), or any Hadoop path. Required.
 run: ""
 # train runs the recipe once; scheduled makes the next run of a series whose folder `run` names.
 # Empty: scheduled with schedule.cron, unless recipe.text is not a series; otherwise train.
 command: ""
-# With auto a restarted driver of train goes on where the last one stopped; scheduled always does.
+# With auto, a restarted `train` resumes the run. `scheduled` always does.
 resume: auto
-# Further arguments of the command, such as --set=phases.grpo.steps=10.
+# Additional command-line arguments, such as --set=phases.grpo.steps=10.
 arguments: []
 
 restart:
-  # How often a driver that ended with a failure is started again, and after how many seconds.
+  # How many times a failed driver is restarted, and the delay in seconds.
   retries: 10
   intervalSeconds: 20
 
@@ -49,14 +49,14 @@ schedule:
   cron: ""
   timeZone: UTC
   suspend: false
-  # Forbid: a start while the last one still runs is left out, as two drivers can't write into one folder.
+  # Forbid skips a start while the previous run is active, since two drivers cannot share a folder.
   concurrency: Forbid
   successfulRunHistoryLimit: 3
   failedRunHistoryLimit: 3
 
 driver:
   cores: 1
-  # Kubernetes' request and limit of processors; empty: as many as cores, and no limit.
+  # The Kubernetes CPU request and limit. If empty, the request is `cores` and there is no limit.
   coreRequest: ""
   coreLimit: ""
   memory: 2g
@@ -84,27 +84,27 @@ executor:
   affinity: {}
   labels: {}
   annotations: {}
-  # Executors come and go between these numbers instead of `instances` (Spark's dynamic allocation with shuffle tracking).
+  # Scales executors between min and max instead of using `instances` (dynamic allocation with shuffle tracking).
   dynamic:
     enabled: false
     min: 1
     max: 4
 
-# GPUs of each executor, as Spark asks for them: 1 or 0; one process computes on one GPU.
+# GPUs per executor: 0 or 1, since a process uses one GPU.
 gpu:
   amount: 0
-  # Of one GPU, what a task takes: 1, or 0.5 for two lanes on one GPU.
+  # The fraction of a GPU per task: 1, or 0.5 for two lanes on one GPU.
   perTask: 1
   vendor: nvidia.com
   # In the image; prints {"name": "gpu", "addresses": […]}.
   discoveryScript: /opt/waggle/gpus.sh
 
 storage:
-  # PersistentVolumeClaims that driver and executors see: {claim, mountPath, readOnly}.
+  # PersistentVolumeClaims mounted in the driver and executors: {claim, mountPath, readOnly}.
   claims: []
   # Secrets as files: {secret, mountPath}.
   secrets: []
-  # Secrets as variables of the environment: {name, secret, key}.
+  # Secrets as environment variables: {name, secret, key}.
   secretEnv: []
   # Spark's shuffles, spills and cached blocks; medium "" is the node's disk, Memory is tmpfs.
   localDir:
@@ -120,9 +120,9 @@ storage:
     # A PersistentVolumeClaim that keeps the driver's downloads between starts, as its HF_HOME.
     claim: ""
 
-# Variables of the environment that aren't secret.
+# Non-secret environment variables.
 env: {}
-# Settings of Spark and Hadoop that the chart doesn't make itself. Nothing secret: a ConfigMap's readers would see it.
+# Spark and Hadoop settings that the chart does not set itself. No secrets: these are readable in a ConfigMap.
 sparkConf: {}
 hadoopConf: {}
 
@@ -133,41 +133,41 @@ serviceAccounts:
   executor: ""
   annotations: {}
 rbac:
-  # false: the driver's service account has its rights from elsewhere.
+  # Set to false if the driver's service account already has its permissions.
   create: true
 
 security:
   # Any UID but 0, and the group that owns mounted volumes. null leaves the choice to the cluster, as OpenShift requires.
   user: 185
   group: 185
-  # Only who knows the application's secret may speak to driver and executors.
+  # Requires the application's secret for connections to the driver and executors.
   authentication:
     enabled: true
-    # A Secret with the key `secret`; empty: Spark draws one for each start and passes it in the executors' pod
-    # specifications, where whoever may read pods sees it.
+    # A Secret with the key `secret`. If empty, Spark generates one at each start and puts it in the executors' pod
+    # specs, where anyone who can read pods sees it.
     existingSecret: ""
-  # Between driver and executors, and of what Spark writes to local disks.
+  # Encrypts traffic between the driver and executors, and Spark's local disk files.
   encryption:
     enabled: true
 
 networkPolicy:
   enabled: true
-  # Who may read the driver's UI and metrics (port 4040): peers of a NetworkPolicy. Empty: nobody.
+  # NetworkPolicy peers that may reach the driver's UI and metrics (port 4040). None if empty.
   monitoring: []
-  # What driver and executors may reach beside each other, DNS and the API server: egress rules of a NetworkPolicy. HDFS or an object store.
+  # Additional NetworkPolicy egress rules, such as for HDFS or an object store. The run's pods, DNS and the API server need none.
   egress: []
-  # Where names are resolved.
+  # The DNS servers.
   dns:
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: kube-system
-  # The API server, for the driver alone: a block of addresses, and its ports.
+  # The API server's CIDR block and ports, which only the driver may reach.
   apiServer:
     cidr: 0.0.0.0/0
     ports: [443, 6443]
 
 metrics:
-  # Prometheus' format at /metrics/prometheus/ of the driver's UI, the run's numbers included.
+  # Serves Prometheus metrics, including the training metrics, at /metrics/prometheus/ of the driver's UI.
   enabled: true
   # For the Prometheus operator.
   podMonitor:
@@ -179,6 +179,6 @@ logs:
   # text, or json (Spark 4): one object a line with run, step, stage and lane.
   format: text
 
-# Where Spark's History Server reads, such as s3a://logs/spark; empty: no event log.
+# The event log folder for Spark's History Server, such as s3a://logs/spark. Disabled if empty.
 eventLog:
   dir: ""

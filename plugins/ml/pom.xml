@@ -27,7 +27,7 @@
             <id>declared-is-used</id>
             <configuration>
               <ignoredUnusedDeclaredDependencies combine.children="append">
-                <!-- Named so that what it brings has the same versions here as everywhere. -->
+                <!-- Declared so that its dependencies have the same versions as in other modules. -->
                 <dependency>org.apache.spark:spark-core_${scala.binary.version}</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>

@@ -13,9 +13,9 @@
   </dependencies>
 
   <profiles>
-    <!-- Takes the place of the next one: without tests there is no such jar. -->
+    <!-- Deactivates the next profile, since a build without tests has no test jar. -->
     <profile><id>quick</id></profile>
-    <!-- The contracts of the axes, for the tests. -->
+    <!-- The contract tests of the extension points. -->
     <profile>
       <id>contracts</id>
       <activation><activeByDefault>true</activeByDefault></activation>

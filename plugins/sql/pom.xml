@@ -18,7 +18,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Takes the place of the next one: without tests there is no such jar. -->
+    <!-- Deactivates the next profile, since a build without tests has no test jar. -->
     <profile><id>quick</id></profile>
     <!-- The contract tests of the extension points. -->
     <profile>

@@ -12,7 +12,7 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Reads what TensorBoard is written, by other code than ours. -->
+    <!-- An independent decoder for testing our TensorBoard files. -->
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,4 +1,4 @@
-{{/* What values.schema.json could only refuse without saying what to do. */}}
+{{/* Checks that give a remedy, which values.schema.json cannot. */}}
 {{- define "waggle.check" -}}
 {{- if not .Values.image.repository -}}
 {{- fail "Missing value: image.repository (the image that deploy/Dockerfile makes, with its registry)" -}}

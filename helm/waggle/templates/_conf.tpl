@@ -1,4 +1,4 @@
-{{/* Settings of Spark that follow from the values. */}}
+{{/* Spark settings derived from the values. */}}
 {{- define "waggle.ownConf" -}}
 {{- with .Values.security }}
 {{- if .authentication.enabled }}
@@ -43,9 +43,9 @@ spark.task.resource.gpu.amount: {{ .perTask | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* What follows from the values unless sparkConf says otherwise. */}}
+{{/* Derived Spark settings that sparkConf may override. */}}
 {{- define "waggle.defaultConf" -}}
-# Spark puts it into the executors' pods whatever their template says.
+# Spark applies this to executor pods regardless of their template.
 spark.kubernetes.executor.terminationGracePeriodSeconds: {{ printf "%ds" (int .Values.executor.terminationGracePeriodSeconds) }}
 # A pod has one executor, so this cache would only keep a second copy of each model in storage.localDir.
 spark.files.useFetchCache: "false"

@@ -1,4 +1,4 @@
-{{/* A pod template of Spark's. Takes a dict: root, role (driver or executor), pod (its values). */}}
+{{/* A Spark pod template. Takes a dict: root, role (driver or executor), pod (its values). */}}
 {{- define "waggle.podTemplate" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}

@@ -25,7 +25,7 @@ automountServiceAccountToken: false
 {{- end }}
 {{- if .Values.rbac.create }}
 ---
-# What Spark 4.1's driver does: it starts, watches and ends executors, gives them a ConfigMap, and clears away at its end.
+# Spark 4.1's driver creates, watches and deletes executors and their ConfigMap, and cleans up on exit.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -12,7 +12,7 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Selector;
 import org.waggle.common.spi.Task;
 
-/** One component of each axis of a run. */
+/** A user's plugin with one component for each extension point of a run. */
 public final class OwnPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

@@ -36,7 +36,7 @@ public final class Examples {
 
     private Examples() {}
 
-    /** A completion with one token more than its index. */
+    /** Returns a completion of {@code sample + 1} tokens. */
     public static Completion completion(int sample, String text) {
         int length = sample + 1;
         TokenTrace trace = TokenTrace.sampled(new float[length], new float[length], new float[length])

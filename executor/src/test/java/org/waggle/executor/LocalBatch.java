@@ -13,9 +13,9 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
 import org.waggle.executor.gradient.TokenCounter;
 
-/** A batch whose groups are all at hand. */
+/** A batch whose groups are all in memory. */
 public record LocalBatch(List<ScoredGroup> scored, Map<GroupId, Set<Integer>> trained) implements Batch {
-    /** A batch that nothing is trained on of. */
+    /** Creates a batch with no completion selected for training. */
     public LocalBatch(List<ScoredGroup> scored) {
         this(scored, Map.of());
     }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Results of seeded disturbances, a line of JSON for each seed: what is in the file needn't be done again.
+ * The results of seeded fault injection, one JSON line per seed. Recorded seeds are skipped.
  *
- * @param file the file, which need not exist
- * @param kind what was disturbed
+ * @param file the log, which need not exist
+ * @param kind the target of the faults
  */
 record ChaosLog(Path file, String kind) {
     static ChaosLog of(String kind) {
@@ -23,18 +23,18 @@ record ChaosLog(Path file, String kind) {
     }
 
     /**
-     * What came of a seed.
+     * The result of one seed.
      *
-     * @param kills how many were carried out, by what they struck
+     * @param kills kill counts by target
      * @param code exit code
      * @param identical whether the weights are those of an undisturbed run
-     * @param audit what the audit said, one line
+     * @param audit the audit's one-line result
      * @param fallBacks how often the run fell back to a checkpoint
      * @param seconds wall time of the run
      */
     record Result(String kills, int code, boolean identical, String audit, long fallBacks, long seconds) {}
 
-    /** The seeds that are left to do. */
+    /** Returns the seeds that have no result yet. */
     List<Integer> seeds() throws IOException {
         List<String> done = Files.exists(file) ? Files.readAllLines(file) : List.of();
         return IntStream.rangeClosed(1, Integer.getInteger("waggle.chaos.seeds"))

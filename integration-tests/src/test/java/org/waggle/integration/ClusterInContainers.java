@@ -22,10 +22,7 @@ import org.testcontainers.containers.output.WaitingConsumer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.lifecycle.Startables;
 
-/**
- * A cluster of containers of the image, a network between them: a master, three workers and a driver, each with a root
- * that can't be written to and a folder of runs that all of them see.
- */
+/** Runs the image as a networked cluster of a master, three workers and a driver, with read-only root file systems and a shared run folder. */
 class ClusterInContainers {
     private static final int STEPS = 12;
     private static final int LOST_AFTER = 4;
@@ -70,7 +67,7 @@ class ClusterInContainers {
         assertThat(audit.code()).as(audit.out()).isZero();
     }
 
-    /** With Spark's own logging, which says when a daemon is there; the image's says only what one should act on. */
+    /** Uses Spark's default logging, which reports when a daemon is ready; the image logs only warnings. */
     private static GenericContainer<?> talkative(String... command) {
         return Containers.lockedDown(command)
                 .withEnv("LOG4J_CONFIGURATION_FILE", "classpath:org/apache/spark/log4j2-defaults.properties");

@@ -21,14 +21,14 @@ import org.yaml.snakeyaml.Yaml;
  * @param name of its {@code SparkApplication}, and of its folder below the claim
  */
 record ClusterRun(Kubectl kubectl, String name) {
-    /** In full: other operators have a kind of that name too. */
+    /** Fully qualified, because other operators have a kind of the same name. */
     static final String KIND = "sparkapplications.sparkoperator.k8s.io";
 
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final Pattern STEP = Pattern.compile("(?m)^step (\\d+)/");
     private static final List<String> ENDS = List.of("COMPLETED", "FAILED");
 
-    /** A resource of the repository, fitted to this cluster: its image, small pods, a name and a folder. */
+    /** Loads a shipped resource and adapts its image, pod sizes, name and folder to this cluster. */
     static ObjectNode resource(Kubectl kubectl, String file, String name) throws IOException {
         Object yaml = new Yaml(new LoaderOptions()).load(Files.readString(Path.of("../deploy/kubernetes", file)));
         ObjectNode resource = new ObjectMapper().valueToTree(yaml);
@@ -48,7 +48,7 @@ record ClusterRun(Kubectl kubectl, String name) {
 
     private static void shrink(ObjectNode pod) {
         pod.put("cores", 1).put("coreRequest", "200m").put("memory", "1g").put("memoryOverhead", "1g");
-        // Runs of seconds: compiling well costs more than it brings.
+        // The runs take seconds, so the optimizing JIT does not pay off.
         pod.put("javaOptions", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     }
 
@@ -56,7 +56,7 @@ record ClusterRun(Kubectl kubectl, String name) {
         return (ObjectNode) root.at(path);
     }
 
-    /** Adds arguments to what the application runs. */
+    /** Appends to the application's arguments. */
     static void add(ObjectNode resource, String... arguments) {
         ArrayNode all =
                 resource.findValue("arguments") instanceof ArrayNode found ? found : resource.putArray("arguments");
@@ -91,7 +91,7 @@ record ClusterRun(Kubectl kubectl, String name) {
         return application().at("/status/applicationState/state").asText();
     }
 
-    /** The names of its pods that run. */
+    /** Returns the names of the running pods. */
     List<String> pods(String role) {
         return kubectl.list("pod", "spark-role=%s,sparkoperator.k8s.io/app-name=%s".formatted(role, name)).stream()
                 .filter(pod -> pod.at("/status/phase").asText().equals("Running")
@@ -100,12 +100,12 @@ record ClusterRun(Kubectl kubectl, String name) {
                 .toList();
     }
 
-    /** What the driver that is there now has written. */
+    /** Returns the current driver's log. */
     String log() {
         return kubectl.attempt("logs", name + "-driver").out();
     }
 
-    /** The last step that this driver told of; 0 before the first. */
+    /** Returns the last step that the current driver logged; 0 before the first. */
     int step() {
         int last = 0;
         for (Matcher matcher = STEP.matcher(log()); matcher.find(); ) {
@@ -114,7 +114,7 @@ record ClusterRun(Kubectl kubectl, String name) {
         return last;
     }
 
-    /** Waits until the operator has come to an end with it; its last state. */
+    /** Waits for a terminal state, and returns it. */
     String ended() {
         Kubectl.await(name + " ends", PATIENCE, () -> ENDS.contains(state()));
         return state();

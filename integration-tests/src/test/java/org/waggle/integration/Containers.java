@@ -7,7 +7,7 @@ import java.util.Map;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 
-/** Containers of the image that {@code deploy/Dockerfile} made, held no looser than a pod of the chart. */
+/** Containers of the {@code deploy/Dockerfile} image, at least as restricted as the chart's pods. */
 final class Containers {
     /** The image. */
     static final String IMAGE = System.getProperty("waggle.image", "waggle:0.1.0");
@@ -16,7 +16,7 @@ final class Containers {
 
     private Containers() {}
 
-    /** Asserts that there is an engine and the image, and says what to do if not. */
+    /** Asserts that Docker and the image are available, with a remedy if not. */
     static void thereIsAnImage() {
         Waggle.Outcome said = Program.run(List.of("docker", "image", "inspect", IMAGE));
         if (said.code() != 0) {
@@ -25,7 +25,7 @@ final class Containers {
         }
     }
 
-    /** A container that is not started yet: the image's user, nothing to write but {@code /tmp}, no capability. */
+    /** Creates an unstarted container with the image's user, no capabilities and only {@code /tmp} writable. */
     static GenericContainer<?> lockedDown(String... command) {
         return new GenericContainer<>(IMAGE)
                 .withCommand(command)
@@ -36,11 +36,11 @@ final class Containers {
                         .withSecurityOpts(List.of("no-new-privileges")));
     }
 
-    /** Waits for the end of a container that can reach nobody; one that fails is an error with what it said. */
+    /** Runs a container without a network and returns its output; throws with that output if it fails. */
     static String output(String... command) {
         try (GenericContainer<?> container = lockedDown(command)
                 .withNetworkMode("none")
-                // Java asks for the address of its own name.
+                // Java resolves its own host name.
                 .withCreateContainerCmdModifier(create -> create.withHostName("localhost"))
                 .withStartupCheckStrategy(new OneShotStartupCheckStrategy().withTimeout(PATIENCE))) {
             container.start();

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 import org.yaml.snakeyaml.Yaml;
 
-/** What helm makes of the chart with some values. */
+/** The Kubernetes objects that Helm renders from the chart. */
 record HelmChart(List<JsonNode> objects) {
     static final Path FOLDER = Path.of("../helm/waggle").toAbsolutePath().normalize();
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The least that a user has to say. */
+    /** The minimal required values. */
     static final String LEAST = """
             image: {repository: registry.example/waggle, tag: 0.1.0}
             recipe: {text: "name: first"}
@@ -29,10 +29,10 @@ record HelmChart(List<JsonNode> objects) {
     /**
      * Renders the chart as the release {@code first}.
      *
-     * @param folder of the test's, for the values
-     * @param values of a user, as YAML
-     * @param settings as of {@code --set}, {@code path=value}
-     * @throws IllegalStateException if helm refuses them, with what helm says
+     * @param folder a temporary folder for the values file
+     * @param values the user's values as YAML
+     * @param settings {@code path=value} overrides, as for {@code --set}
+     * @throws IllegalStateException with Helm's message if it rejects them
      */
     static HelmChart of(Path folder, String values, String... settings) throws IOException {
         return in("training", folder, values, settings);
@@ -75,7 +75,7 @@ record HelmChart(List<JsonNode> objects) {
         return application().at("/%s/template/spec/containers/0".formatted(role));
     }
 
-    /** A setting of Spark; empty if the application has none. */
+    /** Returns a Spark setting; empty if it is unset. */
     String conf(String key) {
         return application().at("/sparkConf").path(key).asText();
     }

@@ -21,10 +21,10 @@ record HistoryServer(Process process, int port) implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 90;
 
     /**
-     * Starts one.
+     * Starts a server.
      *
-     * @param folder where its log goes
-     * @param events where runs have written what happened
+     * @param folder receives its log
+     * @param events the folder of Spark's event logs
      */
     static HistoryServer start(Path folder, Path events) throws IOException {
         int port = Program.freePort();
@@ -41,7 +41,7 @@ record HistoryServer(Process process, int port) implements AutoCloseable {
         return new HistoryServer(process, port);
     }
 
-    /** What it says of the only application, once it has read its log. */
+    /** Queries the REST API about the only application, once its event log is loaded. */
     String get(String path) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (process.isAlive() && System.nanoTime() < end) {

@@ -36,11 +36,7 @@ import org.waggle.common.swarm.PeerFolder;
 import org.waggle.driver.swarm.Meet;
 import org.waggle.executor.task.Addition;
 
-/**
- * Five members of a swarm that mean ill. Each signs what it says, and says eight groups a second: sums with wrong
- * answers; true sums with nonsense for completions; the same groups again and again; batches that are damaged, cut off
- * or two gigabytes long once they lie there; questions that are kept for evaluation, and none at all.
- */
+/** Five malicious swarm members, each publishing eight signed groups per second: wrong answers; valid problems with nonsense completions; replayed groups; files that are corrupted, truncated or grown to 2 GiB after publication; and held-out or invalid problems. */
 final class HostilePeers {
     private static final int GROUPS = 8;
     private static final long TWO_GIGABYTES = 1L << 31;
@@ -59,10 +55,10 @@ final class HostilePeers {
     }
 
     /**
-     * Lets them in.
+     * Starts the peers.
      *
-     * @param folder for what they keep themselves
-     * @param meet where the others are
+     * @param folder holds their private files
+     * @param meet the swarm to join
      */
     static HostilePeers join(Path folder, Meet meet, Addition task) {
         HostilePeers peers = new HostilePeers(task);
@@ -160,7 +156,7 @@ final class HostilePeers {
                         .toList());
     }
 
-    /** Silences them; an error if they had fallen silent by themselves. */
+    /** Stops the peers; fails if they had already stopped. */
     void leave() throws InterruptedException {
         assertThat(talk).isNotDone();
         clock.shutdown();

@@ -14,11 +14,10 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * {@code kubectl} in a namespace of the cluster of {@code KUBECONFIG}, where the Kubeflow operator is at work and all
- * pods can mount the claim {@code runs}.
+ * Runs {@code kubectl} on the cluster in {@code KUBECONFIG}, which needs the Kubeflow operator and a claim {@code runs} that all pods can mount.
  *
- * @param namespace which the operator watches
- * @param image that {@code deploy/Dockerfile} made, as nodes know it
+ * @param namespace a namespace that the operator watches
+ * @param image the name by which nodes pull the {@code deploy/Dockerfile} image
  */
 record Kubectl(String namespace, String image) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,9 +29,9 @@ record Kubectl(String namespace, String image) {
     private static final String REMEDY = " (see docs/deploy/kubernetes.md for the test cluster setup)";
 
     /**
-     * The cluster under test.
+     * Connects to the test cluster.
      *
-     * @throws AssertionError if it lacks something, with what
+     * @throws AssertionError naming a missing prerequisite
      */
     static Kubectl open() {
         Kubectl kubectl = new Kubectl(
@@ -53,7 +52,7 @@ record Kubectl(String namespace, String image) {
         }
     }
 
-    /** What a command says that has to succeed. */
+    /** Runs a command that must succeed, and returns its output. */
     String run(String... arguments) {
         Waggle.Outcome said = attempt(arguments);
         if (said.code() != 0) {
@@ -62,7 +61,7 @@ record Kubectl(String namespace, String image) {
         return said.out();
     }
 
-    /** How a command ends; one that a busy API server didn't answer is said again. */
+    /** Runs a command, and retries it if a busy API server does not respond. */
     Waggle.Outcome attempt(String... arguments) {
         List<String> command = new ArrayList<>(List.of("kubectl", "-n", namespace));
         command.addAll(Arrays.asList(arguments));
@@ -74,14 +73,14 @@ record Kubectl(String namespace, String image) {
         return said;
     }
 
-    /** Objects of a kind, selected by labels; the list's items. */
+    /** Lists the objects of a kind that match a label selector. */
     List<JsonNode> list(String kind, String labels) {
         List<JsonNode> all = new ArrayList<>();
         json(run("get", kind, "-l", labels, "-o", "json")).path("items").forEach(all::add);
         return all;
     }
 
-    /** An object; a node that is missing if there is none. */
+    /** Returns an object, or a missing node if it does not exist. */
     JsonNode get(String kind, String name) {
         String said = run("get", kind, name, "--ignore-not-found", "-o", "json");
         return json(said.isEmpty() ? "{}" : said);
@@ -95,7 +94,7 @@ record Kubectl(String namespace, String image) {
         }
     }
 
-    /** Makes an object, in place of one of that name. */
+    /** Creates an object, replacing any of the same name. */
     void replace(Path folder, Object object) throws IOException {
         Path file = Files.createTempFile(folder, "object", ".json");
         JSON.writeValue(file.toFile(), object);
@@ -103,7 +102,7 @@ record Kubectl(String namespace, String image) {
         run("apply", "-f", file.toString());
     }
 
-    /** Runs a command of Waggle in a pod of its own that sees the claim; what it wrote, both streams in one. */
+    /** Runs a command in a new pod that mounts the claim, and returns its stdout and stderr combined. */
     String inPod(String name, String... command) {
         run("delete", "pod", name, "--ignore-not-found", "--now");
         List<String> all = new ArrayList<>(List.of(
@@ -124,7 +123,6 @@ record Kubectl(String namespace, String image) {
         return said;
     }
 
-    /** Waits until something is so. */
     static void await(String what, Duration patience, BooleanSupplier condition) {
         long end = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Small jobs that meet others in a folder.
+ * Small jobs that share rollouts through a folder.
  *
- * @param folder of the test's: recipe, keys
- * @param recipe file of the recipe that all jobs have
- * @param meeting where they meet
+ * @param folder a temporary folder for the recipe and keys
+ * @param recipe the recipe file of all jobs
+ * @param meeting the shared folder
  */
 record MeetingJobs(Path folder, String recipe, String meeting) {
     private static final String EXCHANGE = """
@@ -51,7 +51,7 @@ record MeetingJobs(Path folder, String recipe, String meeting) {
         return new MeetingJobs(folder, recipe.toString(), meeting);
     }
 
-    /** What a job is started with. */
+    /** Returns a job's command line. */
     String[] command(String run, int seed, String... more) {
         String name = Path.of(run).getFileName().toString();
         return Stream.concat(

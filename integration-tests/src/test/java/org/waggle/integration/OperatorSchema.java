@@ -12,10 +12,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/**
- * The operator's own schema of an object, closed: an unknown field, which the API server would drop in silence, is an
- * objection.
- */
+/** The operator's schema, made strict: unknown fields, which the API server would silently drop, are errors. */
 record OperatorSchema(JsonNode root) {
     /**
      * The schema of a kind of Kubeflow's operator.
@@ -27,9 +24,9 @@ record OperatorSchema(JsonNode root) {
     }
 
     /**
-     * A schema.
+     * Loads a schema.
      *
-     * @param name plural and version, as in the API: {@code sparkapplications.v1} is of Apache's operator
+     * @param name plural and version, as in the API: {@code sparkapplications.v1} belongs to Apache's operator
      */
     static OperatorSchema read(String name) throws IOException {
         try (InputStream in = OperatorSchema.class.getResourceAsStream("/operators/%s.json.gz".formatted(name))) {
@@ -51,7 +48,7 @@ record OperatorSchema(JsonNode root) {
         schema.forEach(OperatorSchema::close);
     }
 
-    /** What is wrong with an object. */
+    /** Returns an object's validation errors. */
     List<String> objections(JsonNode object) {
         return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(root).validate(object).stream()
                 .map(ValidationMessage::getMessage)
@@ -59,7 +56,7 @@ record OperatorSchema(JsonNode root) {
                 .toList();
     }
 
-    /** The schema of a part, by its names from the root on. */
+    /** Returns the schema at a path of field names. */
     OperatorSchema part(String... names) {
         JsonNode part = root;
         for (String name : names) {

@@ -53,7 +53,7 @@ class PodKills {
         }
     }
 
-    /** One that an earlier call has left on the cluster needn't be done again either. */
+    /** Returns the baseline run, reusing one that an earlier invocation left on the cluster. */
     private ClusterRun undisturbed(Kubectl kubectl) throws IOException {
         ClusterRun left = new ClusterRun(kubectl, "kills-none");
         return left.state().equals("COMPLETED") ? left : started(kubectl, left.name());
@@ -78,7 +78,7 @@ class PodKills {
             int step = 2 + kill * STEPS / (KILLS + 1);
             Kubectl.await("step " + step, PATIENCE, () -> run.step() >= step);
             Kubectl.pause(random.nextInt(DELAY_MILLIS));
-            // One in each run is a driver; of the others one in four.
+            // One kill per run hits the driver, as do a quarter of the others.
             String role = kill == seed % KILLS || random.nextInt(4) == 0 ? "driver" : "executor";
             fallBacks += fallBacks(run.log());
             String way = random.nextBoolean() ? "killed" : "deleted";
@@ -96,7 +96,7 @@ class PodKills {
         assertThat(identical).isTrue();
     }
 
-    /** How many pods were struck: 1, or 0 if the run had come to its end. */
+    /** Kills a pod and returns 1, or returns 0 if the run has already ended. */
     private static int strike(ClusterRun run, String role, String way, SplittableRandom random) {
         Kubectl.await(
                 "a pod to kill",

@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Another program of this machine. */
+/** Runs external programs. */
 final class Program {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
     private Program() {}
 
     /**
-     * The beginning of a command that starts a class of this JVM's class path in another one.
+     * Returns the command that runs a main class in a new JVM with this JVM's class path.
      *
-     * @param options of that JVM; what Spark needs of Java's modules is added
+     * @param options JVM options; Spark's module options are added
      */
     static List<String> java(List<String> options, String type) {
         List<String> command =
@@ -34,14 +34,13 @@ final class Program {
         return command;
     }
 
-    /** A port of this machine that nobody listens to at the moment. */
     static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
     }
 
-    /** Runs a command to its end; one that can't be started ends with 127. */
+    /** Runs a command to completion; the exit code is 127 if it cannot start. */
     static Waggle.Outcome run(List<String> command) {
         try {
             Path out = Files.createTempFile("out", ".txt");

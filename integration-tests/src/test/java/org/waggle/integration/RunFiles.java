@@ -22,11 +22,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.run.Reports;
 
-/**
- * What a run has left in a folder on this machine.
- *
- * @param root the folder
- */
+/** Reads the files of a local run folder. */
 record RunFiles(java.nio.file.Path root) {
     private static final int TINY_WARM_UP = 3;
     private static final int TINY_PROBLEMS = 8;
@@ -60,12 +56,12 @@ record RunFiles(java.nio.file.Path root) {
         return new RunFolder(new Path(root.toUri()));
     }
 
-    /** The model of a checkpoint, byte by byte. */
+    /** Returns the bytes of a checkpoint's weights file. */
     byte[] model(int step) throws IOException {
         return model("policy", step);
     }
 
-    /** The model of a node. */
+    /** Returns the bytes of a node's weights file. */
     byte[] model(String node, int step) throws IOException {
         return Files.readAllBytes(checkpoint(step).resolve(node + "/model.safetensors"));
     }
@@ -79,7 +75,7 @@ record RunFiles(java.nio.file.Path root) {
         return root.resolve("checkpoints/step-%06d".formatted(step));
     }
 
-    /** As if the run had ended before it. */
+    /** Simulates a run that stopped before this checkpoint. */
     void deleteCheckpoint(int step) throws IOException {
         try (Stream<java.nio.file.Path> files = Files.walk(checkpoint(step))) {
             for (java.nio.file.Path file :
@@ -108,9 +104,7 @@ record RunFiles(java.nio.file.Path root) {
         return new Ledger(STORAGE, folder().ledger()).entries();
     }
 
-    /**
-     * What a node trained on of others' groups, in phase {@code grpo} of {@code tiny.yaml}: they come after its own.
-     */
+    /** Returns the entries of peers' groups in phase {@code grpo} of {@code tiny.yaml}; their ordinals follow the node's own. */
     List<LedgerEntry> external() {
         return ledger().stream()
                 .filter(entry -> entry.step() > TINY_WARM_UP)
@@ -122,7 +116,7 @@ record RunFiles(java.nio.file.Path root) {
         return Integer.parseInt(entry.group().substring(entry.group().lastIndexOf('g') + 1));
     }
 
-    /** Every sample as text, all of its columns, in an order of its own. */
+    /** Returns every row of the rollouts table as text, in a canonical order. */
     List<String> rollouts() throws IOException {
         List<String> rows = new ArrayList<>();
         try (Stream<java.nio.file.Path> files = Files.walk(root.resolve("rollouts"))) {

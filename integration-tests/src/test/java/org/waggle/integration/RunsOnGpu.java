@@ -33,7 +33,7 @@ import org.waggle.executor.policy.DummyModel;
 import org.waggle.executor.policy.OpenPolicy;
 import org.waggle.executor.policy.WeightPieces;
 
-/** What needs a GPU, a driver and a libtorch for it; fails without them. */
+/** Tests that need a GPU, its driver and a CUDA build of libtorch, and fail without them. */
 class RunsOnGpu {
     private static final DecoderShape SHAPE = new DecoderShape(500, 64, 128, 6, 4, 2, 16, 256, 10_000, 1e-5, true);
 
@@ -72,7 +72,7 @@ class RunsOnGpu {
         assertThat(outcome.out()).contains("GPU 0, bfloat16: matches the CPU reference");
     }
 
-    /** Its quotients by a number are products with its reciprocal. */
+    /** The GPU divides by a scalar by multiplying with its reciprocal, which rounds differently. */
     @Test
     void anUpdateIsNearThatOfAProcessor() {
         OptimizerShard shard = OptimizerShard.fresh(0, new float[] {1, -2, 3});
@@ -134,7 +134,7 @@ class RunsOnGpu {
         return new TokenDerivatives(ones, new float[tokens]);
     }
 
-    /** Prompts that completions share, with the same tokens again and again: sums that collide. */
+    /** Returns a batch with shared prompts and repeated tokens, so that gradient accumulations collide. */
     private static TokenBatch batch() {
         return TokenBatch.of(IntStream.range(0, 4)
                 .mapToObj(family -> new TokenBatch.Family(

@@ -11,12 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 
-/**
- * An object store on this machine, moto's: what it is asked by S3A it answers as S3 does, put-if-absent included.
- *
- * @param process the server
- * @param address where it listens
- */
+/** A local moto server, which emulates S3 for S3A, including put-if-absent. */
 record S3Server(Process process, URI address) implements AutoCloseable {
     /** The only bucket. */
     static final String BUCKET = "s3a://waggle-test";
@@ -24,9 +19,9 @@ record S3Server(Process process, URI address) implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 60;
 
     /**
-     * Starts one.
+     * Starts a server.
      *
-     * @param python a Python with {@code moto[server]}
+     * @param python an interpreter with {@code moto[server]}
      */
     static S3Server start(String python, Path folder) throws IOException, InterruptedException {
         int port = Program.freePort();
@@ -51,7 +46,7 @@ record S3Server(Process process, URI address) implements AutoCloseable {
         }
     }
 
-    /** Makes the bucket, too. */
+    /** Also creates the bucket. */
     private boolean isReady() throws InterruptedException {
         try {
             HttpRequest request = HttpRequest.newBuilder(address.resolve("/waggle-test"))
@@ -66,7 +61,7 @@ record S3Server(Process process, URI address) implements AutoCloseable {
         }
     }
 
-    /** What Hadoop needs to find it. */
+    /** Returns the Hadoop settings for this server. */
     Map<String, String> settings() {
         return new TreeMap<>(Map.of(
                 "fs.s3a.endpoint", address.toString(),

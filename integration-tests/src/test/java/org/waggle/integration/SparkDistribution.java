@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Master and worker of a real Spark distribution, on this machine, with two GPUs that are none. */
+/** A local master and worker of a real Spark distribution, with two fake GPUs. */
 final class SparkDistribution implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 20;
@@ -21,11 +21,7 @@ final class SparkDistribution implements AutoCloseable {
     private final List<Process> daemons = new ArrayList<>();
     private final String master;
 
-    /**
-     * Starts it.
-     *
-     * @param folder of the test's; logs go there
-     */
+    /** Starts the cluster, with its logs in {@code folder}. */
     SparkDistribution(Path folder) throws IOException, InterruptedException {
         this.submit = SparkSubmit.found(folder);
         this.folder = folder;
@@ -108,7 +104,7 @@ final class SparkDistribution implements AutoCloseable {
      * As {@link #submit(String...)}.
      *
      * @param variables environment of the command
-     * @param shell what a shell does before it becomes the command
+     * @param shell shell code to run before the command
      */
     Waggle.Outcome submit(Map<String, String> variables, String shell, String... arguments)
             throws IOException, InterruptedException {

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
  * {@code deploy/spark-submit.sh} with a real Spark distribution, {@code -Dwaggle.spark=DIR}.
  *
  * @param spark the distribution
- * @param folder of the test's; what is written there says what the command wrote
+ * @param folder receives the command's output
  */
 record SparkSubmit(Path spark, Path folder) {
-    /** Makes a run of {@code arithmetic-grpo.yaml} two steps of little work. */
+    /** Overrides that cut {@code arithmetic-grpo.yaml} to two small steps. */
     static final List<String> SHORT = List.of(
             "--set",
             "phases.warm-up.steps=1",
@@ -32,7 +32,7 @@ record SparkSubmit(Path spark, Path folder) {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-    /** With the distribution that the command line of the tests names. */
+    /** Uses the distribution in {@code -Dwaggle.spark}. */
     static SparkSubmit found(Path folder) {
         String distribution = System.getProperty("waggle.spark", "");
         Path spark = Path.of(distribution);
@@ -42,7 +42,7 @@ record SparkSubmit(Path spark, Path folder) {
         return new SparkSubmit(spark, folder);
     }
 
-    /** What programs of the distribution need. */
+    /** Returns the environment variables that Spark's scripts need. */
     Map<String, String> environment() {
         return Map.of(
                 "SPARK_HOME",
@@ -56,10 +56,10 @@ record SparkSubmit(Path spark, Path folder) {
     }
 
     /**
-     * Runs it to its end.
+     * Runs the script to completion.
      *
-     * @param variables more for its environment
-     * @param shell what a shell does before it becomes the command
+     * @param variables additional environment variables
+     * @param shell shell code to run before the command
      */
     Waggle.Outcome run(Map<String, String> variables, String shell, List<String> arguments)
             throws IOException, InterruptedException {

@@ -27,7 +27,7 @@ final class StandaloneCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String HOST = "127.0.0.1";
 
-    /** Of workers each has its own: Spark runs a task's second copy on another host only. */
+    /** Each worker has its own address, because Spark runs speculative tasks only on another host. */
     private static final String WORKER_HOST = "127.0.0.%d";
 
     private final List<Process> processes = new ArrayList<>();
@@ -83,10 +83,10 @@ final class StandaloneCluster implements AutoCloseable {
         awaitWorker(workers() - 1);
     }
 
-    /** A worker goes for good, and its executors with it, all by SIGKILL. */
+    /** Permanently kills a worker and its executors with SIGKILL. */
     void leave(int worker) {
         Process process = processes.get(worker + 1);
-        // First, or it would start its executor again.
+        // Kill the worker first, or it would restart its executor.
         List<ProcessHandle> executors = process.descendants().toList();
         process.destroyForcibly();
         executors.forEach(ProcessHandle::destroyForcibly);
@@ -124,7 +124,7 @@ final class StandaloneCluster implements AutoCloseable {
     /**
      * Settings of a driver on this cluster.
      *
-     * @param executors how many it wants, of one core each
+     * @param executors number of single-core executors to request
      */
     List<String> settings(int executors) {
         List<String> settings = new ArrayList<>(ChildJvms.ofExecutors());

@@ -49,7 +49,7 @@ import org.waggle.driver.store.RolloutWriter;
 import org.waggle.driver.store.ScoredRollout;
 import org.waggle.driver.store.StoredSample;
 
-/** What a run leaves behind, on a file system that is no local disk: it renames, appends and leases differently. */
+/** Contract tests for run files on remote file systems, which rename, append and lock differently from local disks. */
 abstract class StorageContract {
     private Storage storage;
     private RunFolder run;

@@ -17,7 +17,7 @@ import org.waggle.integration.component.Faults;
 /** The command line inside this JVM; saves the start of another one. */
 final class Waggle {
     static {
-        // Logging holds on to the error stream that it finds when it starts: not to one that a test listens to.
+        // Logging keeps the stderr that it starts with, so start it before a test captures that stream.
         Configuration.reloadExistingConfigurations();
     }
 
@@ -39,7 +39,7 @@ final class Waggle {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream oldOut = System.out;
         PrintStream oldErr = System.err;
-        // A command gets the classes of its --jars for good, as nothing follows it in a process of its own.
+        // A command never restores the class loader after --jars, since its process normally exits.
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
         System.setOut(new PrintStream(out, true, UTF_8));
         System.setErr(new PrintStream(err, true, UTF_8));
@@ -58,14 +58,14 @@ final class Waggle {
         return run(onSpark(master, List.of(arguments)));
     }
 
-    /** What a run that nothing disturbs leaves behind. */
+    /** Trains without injected faults, and returns the run's files. */
     static RunFiles trained(String recipe, Path run) {
         Outcome outcome = spark("local[2]", "train", recipe, "--run", run.toString());
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return new RunFiles(run);
     }
 
-    /** Runs a command on Spark with the failures that are planted in a folder. */
+    /** Runs a command on Spark with the injected faults in a folder. */
     static Outcome faulty(Path faults, String master, String... arguments) {
         System.setProperty(Faults.FOLDER, faults.toString());
         try {
@@ -84,12 +84,12 @@ final class Waggle {
         return all.toArray(String[]::new);
     }
 
-    /** The recipe {@code tiny.yaml} in a folder of the test's. */
+    /** Copies {@code tiny.yaml} to a folder, and returns its path. */
     static String tiny(Path folder) throws IOException {
         return recipe(folder, "tiny.yaml", "", "");
     }
 
-    /** A recipe in a folder of the test's, with a text in it replaced. */
+    /** Copies a recipe to a folder with a text replaced, and returns its path. */
     static String recipe(Path folder, String name, String text, String replacement) throws IOException {
         try (var in = Waggle.class.getResourceAsStream("/recipes/" + name)) {
             if (in == null) {

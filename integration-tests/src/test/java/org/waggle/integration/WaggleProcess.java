@@ -29,7 +29,7 @@ final class WaggleProcess implements AutoCloseable {
     /**
      * Starts a command on Spark.
      *
-     * @param folder of the test's; what is written there says what the process wrote, and failures are planted there
+     * @param folder holds the process's output and its injected faults
      */
     static WaggleProcess start(Path folder, String... arguments) throws IOException {
         return on("local[2]", folder, arguments);
@@ -48,7 +48,7 @@ final class WaggleProcess implements AutoCloseable {
     /**
      * As {@link #of}, started by another command.
      *
-     * @param starter the command, which ends by becoming what is said behind it
+     * @param starter a wrapper command that execs its remaining arguments
      */
     static WaggleProcess under(List<String> starter, Path folder, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(starter);
@@ -68,7 +68,7 @@ final class WaggleProcess implements AutoCloseable {
         return new WaggleProcess(process, out, err);
     }
 
-    /** Waits until something is so, while the process runs. */
+    /** Waits for a condition while the process runs. */
     WaggleProcess await(BooleanSupplier condition) throws IOException, InterruptedException {
         return await(condition, PATIENCE, POLL_MILLIS);
     }

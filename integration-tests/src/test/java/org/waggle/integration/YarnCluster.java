@@ -18,11 +18,7 @@ final class YarnCluster implements AutoCloseable {
     private final MiniYARNCluster yarn;
     private final Path settings;
 
-    /**
-     * Starts them.
-     *
-     * @param folder of the test's; disks, logs of containers and settings go there
-     */
+    /** Starts the cluster, with its data, container logs and settings in {@code folder}. */
     YarnCluster(Path folder) throws IOException {
         Configuration files = new Configuration();
         files.set(MiniDFSCluster.HDFS_MINIDFS_BASEDIR, folder.resolve("disks").toString());
@@ -33,7 +29,7 @@ final class YarnCluster implements AutoCloseable {
         yarn.init(configuration());
         yarn.start();
         settings = Files.createDirectory(folder.resolve("hadoop"));
-        // Each of the two files overrules the defaults of its own part only.
+        // Each file overrides only the defaults of its own Hadoop component.
         write("core-site.xml", yarn.getConfig());
         write("yarn-site.xml", yarn.getConfig());
     }

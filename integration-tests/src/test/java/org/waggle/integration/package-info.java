@@ -1,4 +1,4 @@
-/** Tests of the whole: architecture and complete runs. */
+/** Architecture tests and end-to-end runs. */
 @NullMarked
 package org.waggle.integration;
 

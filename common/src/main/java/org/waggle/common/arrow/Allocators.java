@@ -21,7 +21,7 @@ public final class Allocators {
         return ROOT.newChildAllocator(name, 0, Long.MAX_VALUE);
     }
 
-    /** Bytes that are allocated now; 0 whenever nothing is being encoded or decoded. */
+    /** Returns the bytes currently allocated; 0 unless a batch is being encoded or decoded. */
     public static long outstanding() {
         return ROOT.getAllocatedMemory();
     }

@@ -37,7 +37,7 @@ public final class ArrowBatch implements Serializable {
     }
 
     /**
-     * Seals a stream with its checksum.
+     * Appends the checksum to an encoded stream.
      *
      * @param stream an array with room for the checksum at its end
      */

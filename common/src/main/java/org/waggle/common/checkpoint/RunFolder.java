@@ -97,7 +97,7 @@ public record RunFolder(Path root) {
                 && given.test(new String(storage.read(given()), StandardCharsets.UTF_8));
     }
 
-    /** This folder, or the first of NAME-2, NAME-3, … that holds no run. */
+    /** Returns this folder if it holds no run, else the first unused one of NAME-2, NAME-3, …. */
     public RunFolder free(Storage storage) {
         RunFolder free = this;
         for (int number = 2; storage.exists(free.recipe()); number++) {

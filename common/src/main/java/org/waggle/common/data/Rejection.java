@@ -44,15 +44,15 @@ public enum Rejection {
     WRONG,
     /** The problem is in the receiver's held-out set. */
     HELD_OUT,
-    /** A question that the receiver can't verify. */
+    /** The receiver cannot verify the problem. */
     UNVERIFIABLE,
-    /** No completion, or one without a token. */
+    /** The group has no completions, or an empty one. */
     EMPTY,
-    /** A prompt that the receiver's model, or its chat template, can't take. */
+    /** The receiver's model or chat template rejects the prompt. */
     PROMPT,
     /** A sequence exceeds the receiver's context length or maximum completion length. */
     TOO_LONG,
-    /** The receiver's own rewards fail on it. */
+    /** The receiver's reward functions failed on the group. */
     UNJUDGED,
     /** The text does not round-trip through the receiver's tokenizer. */
     NOT_ENCODABLE;

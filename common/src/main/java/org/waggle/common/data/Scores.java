@@ -28,7 +28,7 @@ public record Scores(double[] values, double[][] steps, List<Remark> remarks) {
         this(values, steps, Collections.nCopies(values.length, Remark.NONE));
     }
 
-    /** Scores of whole completions. */
+    /** Creates one score per completion, without process rewards or remarks. */
     public static Scores of(double... values) {
         return new Scores(values, new double[values.length][0]);
     }

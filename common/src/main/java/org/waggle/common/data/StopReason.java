@@ -6,6 +6,6 @@ public enum StopReason {
     END_OF_SEQUENCE,
     /** The text reached a stop string. */
     STOP_STRING,
-    /** It reached the largest allowed number of tokens and was cut off. */
+    /** It was truncated at the token limit. */
     LENGTH
 }

@@ -8,7 +8,7 @@ public final class OneLine {
 
     private OneLine() {}
 
-    /** The text with a space for each line break. */
+    /** Replaces each line break with a space. */
     public static String of(Object text) {
         return BREAKS.matcher(String.valueOf(text)).replaceAll(" ");
     }

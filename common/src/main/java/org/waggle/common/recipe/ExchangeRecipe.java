@@ -6,7 +6,7 @@ import org.waggle.common.spi.Component;
 
 /** Configures rollout sharing, which lets nodes train on groups that other nodes sampled. */
 public interface ExchangeRecipe extends Component {
-    /** Contradictions with the rest of the recipe, one sentence each. */
+    /** Returns one message for each conflict with the rest of the recipe. */
     default List<String> contradictions(Recipe recipe) {
         return List.of();
     }

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /** Validates a recipe's nodes against the rest of the recipe. */
 record NodeContradictions(Recipe recipe) {
-    /** All contradictions, one sentence each. */
+    /** Returns one message for each conflict. */
     List<String> found() {
         List<String> found = new ArrayList<>();
         recipe.nodes().forEach((name, node) -> found.addAll(found(name, node)));

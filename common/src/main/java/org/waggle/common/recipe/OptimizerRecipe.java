@@ -48,7 +48,7 @@ public record OptimizerRecipe(
         KEPT
     }
 
-    /** An optimizer that begins with moments of zero. */
+    /** Creates settings that reset the optimizer's moments at the start of the phase. */
     public OptimizerRecipe(
             double learningRate,
             double beta1,

@@ -139,7 +139,7 @@ public interface PhaseRecipe extends Component {
         return Set.of();
     }
 
-    /** Contradictions with the rest of the recipe, one sentence each. */
+    /** Returns one message for each conflict with the rest of the recipe. */
     default List<String> contradictions(Recipe recipe) {
         List<String> found = new ArrayList<>();
         if (!recipe.models().containsKey(model())) {

@@ -2,7 +2,7 @@ package org.waggle.common.recipe;
 
 /** Which executors stages run on. Results don't depend on it. */
 public enum PlacementRecipe {
-    /** The best that the cluster offers. */
+    /** Chooses the best placement that the cluster supports. */
     AUTO,
     /** GPU executors generate and train, and CPU executors score; Spark allocates both dynamically. */
     PROFILES,

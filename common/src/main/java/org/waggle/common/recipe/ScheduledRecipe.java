@@ -10,7 +10,7 @@ import org.waggle.common.spi.Component;
 
 /** Selects a single run or recurring training on new data. */
 public sealed interface ScheduledRecipe extends Component {
-    /** Contradictions with the rest of the recipe, one sentence each. */
+    /** Returns one message for each conflict with the rest of the recipe. */
     default List<String> contradictions(Recipe recipe) {
         return List.of();
     }

@@ -89,7 +89,7 @@ final class ShortForms {
         }
     }
 
-    /** {@code rewards/my.reward.py} as {@code my-reward}. */
+    /** Derives a name from a path: {@code rewards/my.reward.py} becomes {@code my-reward}. */
     private static String word(String text) {
         return nameOf(text.replaceFirst("\\.[a-z]+$", "")).replace('.', '-');
     }

@@ -21,7 +21,7 @@ public record TaskRecipe(
         rewards = new TreeMap<>(rewards);
     }
 
-    /** The same channels for another task. */
+    /** Returns a copy with another task. */
     public TaskRecipe with(Task other) {
         return new TaskRecipe(other, rewards);
     }

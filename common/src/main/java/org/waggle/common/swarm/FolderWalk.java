@@ -82,7 +82,7 @@ final class FolderWalk {
         List<Offer> offers = new ArrayList<>();
         for (FileStatus status : list(folder)) {
             if (!status.isFile() || status.getLen() == 0) {
-                // A pipe, or a file that is being written.
+                // Skip pipes and files that are still being written.
                 continue;
             }
             OfferName.parse(status.getPath().getName())

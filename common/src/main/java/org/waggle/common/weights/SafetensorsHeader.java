@@ -39,7 +39,7 @@ record SafetensorsHeader(long dataBegin, long dataBytes, SortedMap<String, Entry
 
     private static final String METADATA = "__metadata__";
 
-    /** Types of the format that no {@link Dtype} stands for. */
+    /** The safetensors dtypes that have no {@link Dtype}. */
     private static final Set<String> UNSUPPORTED =
             Set.of("F4", "F6_E2M3", "F6_E3M2", "F8_E8M0", "F8_E4M3FNUZ", "F8_E5M2FNUZ", "C64");
 

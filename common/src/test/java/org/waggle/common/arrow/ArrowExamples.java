@@ -19,7 +19,7 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.ValueTargets;
 
-/** Groups and items with what is easily lost on the way. */
+/** Groups and items with edge cases that a codec could lose. */
 final class ArrowExamples {
     private static final SamplingSettings SETTINGS =
             new SamplingSettings(0.7, 20, 0.95, 0.05, 3, 64, List.of("é", "\n\n"));

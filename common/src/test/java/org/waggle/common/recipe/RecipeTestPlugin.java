@@ -38,7 +38,7 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Task;
 import org.waggle.common.spi.TokenArrays;
 
-/** Components that a recipe of the tests can name; they are read and never run. */
+/** Components for test recipes, which are parsed but never run. */
 final class RecipeTestPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {

@@ -9,9 +9,9 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.ComponentRegistry;
 
-/** The sound recipe of the tests, to be read as it is or with something wrong in it. */
+/** A valid test recipe, which tests edit to introduce errors. */
 record TestRecipes(String text) {
-    /** {@code recipe/sound.yaml}. */
+    /** Loads {@code recipe/sound.yaml}. */
     static TestRecipes sound() {
         try (InputStream file = TestRecipes.class.getResourceAsStream("/recipe/sound.yaml")) {
             if (file == null) {
@@ -23,7 +23,7 @@ record TestRecipes(String text) {
         }
     }
 
-    /** This text with the first occurrence of a part replaced. */
+    /** Replaces the first occurrence of a substring. */
     TestRecipes with(String part, String replacement) {
         int at = text.indexOf(part);
         if (at < 0) {
@@ -38,7 +38,7 @@ record TestRecipes(String text) {
                 .read("recipe.yaml", text, List.of(overrides));
     }
 
-    /** The message that refuses it. */
+    /** Returns the error message from reading this recipe. */
     String refusal(String... overrides) {
         try {
             Recipe recipe = read(overrides);

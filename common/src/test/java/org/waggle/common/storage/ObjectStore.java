@@ -25,13 +25,9 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
 
-/**
- * A store in memory that does what the documentation of Google's and Amazon's allows: an object appears when its stream
- * is closed, however much of it has been written; what announces that it can be appended to may refuse it; and whoever
- * loses a put-if-absent may be told of a conflict.
- */
+/** An in-memory object store with the documented quirks of GCS and S3: closing a stream publishes even a partial object, an advertised append may fail, and a lost put-if-absent may report a conflict. */
 public final class ObjectStore extends FilterFileSystem {
-    /** Name of a file whose first conditional write meets a conflict that leaves nothing. */
+    /** The file whose first conditional write fails with a conflict and stores nothing. */
     static final String CONTENDED = "contended";
 
     /** Name of a path without conditional create, as on S3A before Hadoop 3.4.2. */
@@ -41,19 +37,19 @@ public final class ObjectStore extends FilterFileSystem {
     private final Set<Path> contended = ConcurrentHashMap.newKeySet();
     private URI uri = URI.create("store:/");
 
-    /** A file in a store of its own. */
+    /** Returns a path in a new, empty store. */
     static Path file(String name) {
         return new Path("store://" + UUID.randomUUID() + "/" + name);
     }
 
-    /** Settings by which Hadoop finds it. */
+    /** Returns the Hadoop settings that register this file system. */
     static Configuration settings() {
         Configuration settings = new Configuration(false);
         settings.setClass("fs.store.impl", ObjectStore.class, FileSystem.class);
         return settings;
     }
 
-    /** For Hadoop. Nothing reaches the file system that it extends, but for defaults. */
+    /** Called by Hadoop. The wrapped file system only supplies defaults. */
     public ObjectStore() {
         super(new RawLocalFileSystem());
     }

@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.security.AccessControlException;
 
-/** The local disk under another scheme, with names that its user may not read or delete, whoever that is. */
+/** The local disk under another scheme, which denies reading or deleting chosen names, even to root. */
 public final class GuardedFileSystem extends RawLocalFileSystem {
     static final String SCHEME = "guarded";
     private static final String UNREADABLE = "guarded.unreadable";
@@ -23,12 +23,12 @@ public final class GuardedFileSystem extends RawLocalFileSystem {
         return configuration;
     }
 
-    /** Forbids to read files and folders whose names match an expression. */
+    /** Denies reading the files and folders whose names match a regular expression. */
     static void forbidReading(Configuration configuration, String names) {
         configuration.set(UNREADABLE, names);
     }
 
-    /** Forbids to delete files and folders whose names match an expression. */
+    /** Denies deleting the files and folders whose names match a regular expression. */
     static void forbidDeleting(Configuration configuration, String names) {
         configuration.set(UNDELETABLE, names);
     }

@@ -10,7 +10,7 @@ import org.waggle.common.data.Split;
 import org.waggle.common.data.Verdict;
 import org.waggle.common.spi.Task;
 
-/** Sums that the tests share; those of equal operands are held out. */
+/** An addition task for swarm tests; problems with equal operands are held out. */
 record Sums() implements Task {
     private static final Pattern ID = Pattern.compile("(\\d{1,9})\\+(\\d{1,9})");
 

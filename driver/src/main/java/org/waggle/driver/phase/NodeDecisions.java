@@ -57,7 +57,7 @@ public record NodeDecisions(
             this.draws = draws;
         }
 
-        /** Its key in a recipe. */
+        /** Returns the extension point's recipe key. */
         String key() {
             return name().toLowerCase(Locale.ROOT);
         }

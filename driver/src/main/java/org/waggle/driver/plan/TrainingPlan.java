@@ -27,7 +27,7 @@ import org.waggle.common.failure.RunException;
 public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<BatchTotals> totals)
         implements Serializable {
     /**
-     * Where an item is trained on.
+     * An item's assignment to an update and a lane.
      *
      * @param pick the item
      * @param update update within the step, from 0

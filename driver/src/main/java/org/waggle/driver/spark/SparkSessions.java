@@ -80,7 +80,7 @@ public final class SparkSessions {
      * requested master and settings, this returns its context, and closing the result leaves it running.
      *
      * @param master Spark master; empty takes spark-submit's, or {@code local[*]}
-     * @param settings Spark settings that win over everything
+     * @param settings Spark settings that override all others
      * @throws RunException if Spark doesn't start
      */
     public static JavaSparkContext open(String name, String master, Map<String, String> settings) {

@@ -96,7 +96,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
         try {
             spark.listenerBus().waitUntilEmpty(PATIENCE_MILLIS);
         } catch (java.util.concurrent.TimeoutException e) {
-            // The figures of this step then appear in the next one.
+            // This step's timings are then reported with the next step.
         }
     }
 

@@ -135,7 +135,7 @@ public sealed interface StateStorage extends Serializable {
             return LocalGradientTransfer.begin();
         }
 
-        /** A node without work has no parts, and no use for their sum. */
+        /** A node with an empty batch has no gradient parts, and its sum is never read. */
         @Override
         public ReducedShard sum(int index, int length, List<GradientShard> parts) {
             return parts.isEmpty() ? ReducedShard.sum(index, length, parts) : ReducedShard.sumOnDevice(index, parts);

@@ -55,7 +55,7 @@ final class ParquetRows {
             return this;
         }
 
-        /** Deprecated, yet abstract. */
+        /** Deprecated in Parquet, but abstract, so it must be implemented. */
         @Override
         @SuppressWarnings("deprecation")
         protected WriteSupport<Consumer<RowConsumer>> getWriteSupport(Configuration configuration) {
@@ -71,7 +71,7 @@ final class ParquetRows {
             this.schema = schema;
         }
 
-        /** Deprecated, yet abstract. */
+        /** Deprecated in Parquet, but abstract, so it must be implemented. */
         @Override
         @SuppressWarnings("deprecation")
         public WriteContext init(Configuration configuration) {

@@ -7,9 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 
-/** What a command answered in this process. */
+/** The exit code and output of a command that ran in this process. */
 public record Said(int code, String out, String err) {
-    /** Runs a command with something on its standard input. */
+    /** Runs a command with text on its standard input. */
     public static Said to(String input, String... command) {
         return to(input.getBytes(UTF_8), command);
     }

@@ -13,7 +13,7 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
     /** Maximum attention scores saved per query, in head sizes. Beyond that, fused attention is used and saves none. */
     private static final long SCORES = 4;
 
-    /** Layers at either end that compute in float32 whatever the precision. */
+    /** The number of layers at each end of the model that always compute in float32. */
     private static final int OUTER = 2;
 
     @Override

@@ -8,7 +8,7 @@ import java.util.Optional;
 final class Attributes {
     private Attributes() {}
 
-    /** {@code value.name}: a method, or else an item of that name. */
+    /** Evaluates {@code value.name}: a method, or else an item of that name. */
     static Object named(Object value, String name) {
         if (value instanceof Attributed attributed) {
             return attributed.attribute(name);
@@ -16,7 +16,7 @@ final class Attributes {
         return method(value, name).<Object>map(method -> method).orElseGet(() -> item(value, name));
     }
 
-    /** {@code value[key]}: an item, or else a method of that name. */
+    /** Evaluates {@code value[key]}: an item, or else a method of that name. */
     static Object at(Object value, Object key) {
         if (value instanceof Attributed attributed && key instanceof String name) {
             return attributed.attribute(name);

@@ -1,6 +1,6 @@
 package org.waggle.executor.jinja;
 
-/** Text that a template writes. */
+/** The output buffer of a template. */
 final class Output {
     private final StringBuilder text = new StringBuilder();
     private final Work work;

@@ -87,7 +87,7 @@ public record RunFolders(Storage storage) {
     }
 
     /**
-     * The folder of a model: of a run's checkpoint, or the given folder if that is one in Hugging Face layout.
+     * Returns the model folder in a run's checkpoint, or the given folder if it has the Hugging Face layout.
      *
      * @param source a run, a model's folder or a hub id
      */

@@ -51,7 +51,7 @@ public final class CudaDriver {
 
     private record Found(boolean isThere, List<Gpu> gpus) {}
 
-    /** Whether this machine has the driver, which libtorch for CUDA doesn't load without. */
+    /** Returns whether NVIDIA's driver is installed; CUDA builds of libtorch cannot load without it. */
     public static boolean isPresent() {
         return FOUND.isThere();
     }

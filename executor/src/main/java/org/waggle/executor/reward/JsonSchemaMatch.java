@@ -32,7 +32,7 @@ public record JsonSchemaMatch(
     private static final ObjectMapper MAPPER =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    /** Compiled once in a JVM. */
+    /** Compiled schemas, cached per JVM. */
     private static final Map<String, JsonSchema> COMPILED = new ConcurrentHashMap<>();
 
     /** Compiles the schema, to reject an invalid one early. */

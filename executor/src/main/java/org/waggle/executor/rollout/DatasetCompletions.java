@@ -32,7 +32,7 @@ public record DatasetCompletions(Guarded<Task> task, Seed runSeed, SamplingSetti
     /** Key in {@link Completion#extra} that marks a completion as chosen or rejected. */
     private static final String LABEL = "label";
 
-    /** The group of a training problem. */
+    /** Builds the group of a training problem's own completions. */
     public Group group(Prompts prompts, GroupId id, long index, long version) {
         Given given = task.askPatiently("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);

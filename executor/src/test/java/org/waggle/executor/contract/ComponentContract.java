@@ -15,13 +15,13 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Plugin;
 import org.waggle.common.spi.Sampler;
 
-/** What holds for every component; a module's test extends it with the components of that module. */
+/** Contract tests for all components. Each module extends it with its own components. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ComponentContract {
-    /** What registers the module's components. */
+    /** Returns the plugin that registers the module's components. */
     protected abstract Plugin plugin();
 
-    /** Each of them with settings, at least once. */
+    /** Returns at least one configured instance of each component. */
     protected abstract List<Component> components();
 
     @ParameterizedTest

@@ -11,13 +11,13 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.Examples;
 
-/** What holds for every reward; a module's test extends it with the rewards of that module. */
+/** Contract tests for all rewards. Each module extends it with its own rewards. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class RewardContract {
     /** The module's rewards, with settings. */
     protected abstract Stream<Reward> rewards();
 
-    /** Those of them that compare a completion with the answer. */
+    /** Returns the rewards that compare a completion with the ground truth. */
     protected abstract Stream<Reward> comparing();
 
     /** The problem 1+1, with the columns that the rewards read. */
@@ -25,7 +25,7 @@ public abstract class RewardContract {
         return Examples.PROBLEM;
     }
 
-    /** A completion that those which compare give 1. */
+    /** Returns a completion that the comparing rewards score 1. */
     protected String right() {
         return "2";
     }

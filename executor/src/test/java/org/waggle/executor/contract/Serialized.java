@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 
-/** What arrives on an executor. */
+/** Serializes values as Spark does when it sends them to an executor. */
 final class Serialized {
     private Serialized() {}
 

@@ -15,7 +15,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.data.Split;
 import org.waggle.common.spi.Task;
 
-/** What holds for every task; a module's test extends it with the tasks of that module. */
+/** Contract tests for all tasks. Each module extends it with its own tasks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class TaskContract {
     private static final Seed SEED = new Seed(11);

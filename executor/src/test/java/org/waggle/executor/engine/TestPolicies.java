@@ -19,7 +19,7 @@ final class TestPolicies {
     static final String LLAMA_TIED = "models/llama-tied/";
     private static final String INDEX = "model.safetensors.index.json";
 
-    /** A small decoder with everything that is optional. */
+    /** A small decoder with all optional parameters. */
     static final DecoderShape EVERYTHING = new DecoderShape(
             37,
             32,
@@ -94,7 +94,7 @@ final class TestPolicies {
         return DecoderPolicy.open(shape, ONE_THREAD, source(randomValues(shape, deviation)));
     }
 
-    /** Norms near 1, everything else normal. */
+    /** Returns normally distributed weights, with norm weights near 1. */
     static float[] randomValues(DecoderShape shape, double deviation) {
         ParameterLayout layout = shape.layout();
         float[] values = new float[(int) layout.size()];

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.waggle.common.data.Seed;
 
-/** Seeded changes of a file's bytes, most of them near its beginning, where headers are. */
+/** Seeded corruptions of a file, mostly near its start, where the header is. */
 final class Damage {
     private static final int HEADER = 4096;
     private static final List<String> SPLICES = List.of(
@@ -56,7 +56,7 @@ final class Damage {
         };
     }
 
-    /** Replaces the number that follows a place. */
+    /** Replaces the first number at or after an offset. */
     private static byte[] number(byte[] bytes, int from, byte[] by) {
         int at = from;
         while (at < bytes.length && !isDigit(bytes[at])) {

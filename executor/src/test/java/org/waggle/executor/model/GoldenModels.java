@@ -5,13 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The tiny models with reference values, to be changed. */
+/** Makes editable copies of the tiny reference models. */
 final class GoldenModels {
     static final Path FOLDER = Path.of("src/test/resources/golden");
 
     private GoldenModels() {}
 
-    /** A copy of a model below a folder, under its name. */
+    /** Copies a model to {@code folder/name}. */
     static Path copy(String name, Path folder) throws IOException {
         Path to = Files.createDirectories(folder.resolve(name));
         try (Stream<Path> files = Files.list(FOLDER.resolve(name))) {

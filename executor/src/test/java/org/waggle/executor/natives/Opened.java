@@ -14,13 +14,13 @@ import org.waggle.executor.engine.Libtorch;
 import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
-/** A JVM of its own that loads native libraries, and says which addresses it would have opened; it opens none. */
+/** Loads native libraries in a child JVM, and prints the URLs that they try to open, without connecting. */
 final class Opened {
     private static final List<String> ADDRESSES = Collections.synchronizedList(new ArrayList<>());
 
     private Opened() {}
 
-    /** Loads what the arguments name, in their order. */
+    /** Loads the named libraries in order. */
     public static void main(String... libraries) {
         URL.setURLStreamHandlerFactory(protocol -> protocol.startsWith("http") ? new Closed() : null);
         for (String library : libraries) {
@@ -34,7 +34,7 @@ final class Opened {
         System.out.println("opened " + ADDRESSES);
     }
 
-    /** What such a program says, with an environment of its own. */
+    /** Runs the child JVM with the given environment variables, and returns its output. */
     static String by(List<String> environment, String... libraries) throws IOException {
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(environment);
@@ -51,7 +51,7 @@ final class Opened {
         }
     }
 
-    /** Notes an address in place of connecting to it. */
+    /** Records a URL instead of connecting to it. */
     private static final class Closed extends URLStreamHandler {
         @Override
         protected URLConnection openConnection(URL url) throws IOException {

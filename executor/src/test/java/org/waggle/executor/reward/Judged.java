@@ -10,18 +10,18 @@ import org.waggle.executor.Examples;
 public final class Judged {
     private Judged() {}
 
-    /** What a reward says of texts. */
+    /** Returns a reward's scores for some texts. */
     public static double[] by(Reward reward, String... texts) {
         return reward.score(Examples.group(Examples.PROBLEM, texts), Examples.CONTEXT)
                 .values();
     }
 
-    /** What a reward says of one text. */
+    /** Returns a reward's score for one text. */
     public static double by(CompletionReward reward, Problem problem, String text) {
         return reward.score(problem, Examples.completion(0, text));
     }
 
-    /** A problem with an answer. */
+    /** Returns a problem with the given ground truth. */
     public static Problem problem(String answer) {
         return new Problem("p1", "", answer, Map.of());
     }

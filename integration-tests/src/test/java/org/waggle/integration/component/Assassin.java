@@ -47,11 +47,11 @@ public final class Assassin extends SparkListener {
     private boolean unnoticed;
     private boolean updated = true;
 
-    /** Whom a kill is for. */
+    /** The target of a kill. */
     public enum Victim {
         /** Who runs the task. */
         RUNNER,
-        /** Another one, which holds what the task may read. */
+        /** Another executor, which holds blocks that the task may read. */
         OTHER,
         /** All of them. */
         ALL
@@ -93,9 +93,9 @@ public final class Assassin extends SparkListener {
     }
 
     /**
-     * Options of a command that carry out kills.
+     * Returns the command-line options that schedule the kills.
      *
-     * @param done file that gets a line for each: the order, and how many executors it struck
+     * @param done receives a line per kill, with the order and the number of executors hit
      */
     public static List<String> options(Path done, List<Order> orders) {
         String all = orders.stream().map(Order::toString).collect(Collectors.joining(","));
@@ -146,7 +146,7 @@ public final class Assassin extends SparkListener {
     @Override
     public void onStageCompleted(SparkListenerStageCompleted event) {
         Matcher matcher = STAGE.matcher(event.stageInfo().name());
-        // What isn't a step's makes state too: new weights, those of a checkpoint.
+        // Stages outside a step also create state: initial weights, or a restored checkpoint.
         updated |= !matcher.matches() || matcher.group(2).equals("update");
     }
 
@@ -178,7 +178,7 @@ public final class Assassin extends SparkListener {
 
     private static void send(String signal, ProcessHandle victim) {
         try {
-            // The shell's own: not every machine has the program.
+            // Use the shell's builtin, since not every machine has a kill executable.
             new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(signal, victim.pid()))
                     .start()
                     .waitFor();
@@ -202,7 +202,7 @@ public final class Assassin extends SparkListener {
         };
     }
 
-    /** Whole, which {@link ProcessHandle.Info} doesn't give for long ones. */
+    /** Returns the full command line, which {@link ProcessHandle.Info} omits if it is long. */
     private static List<String> arguments(ProcessHandle process) {
         try {
             return Stream.of(Files.readString(Path.of("/proc/%d/cmdline".formatted(process.pid())))

@@ -9,7 +9,7 @@ import org.waggle.common.spi.CompletionReward;
 /** A reward with a defect. */
 @Doc("A reward with a defect.")
 public record Broken(@Doc("What it does wrong.") Defect defect) implements CompletionReward {
-    /** What a reward can do wrong. */
+    /** The ways in which the reward can fail. */
     public enum Defect {
         /** It throws. */
         THROWS,
@@ -17,11 +17,11 @@ public record Broken(@Doc("What it does wrong.") Defect defect) implements Compl
         HANGS,
         /** It isn't a number. */
         NAN,
-        /** It takes all memory. */
+        /** Runs out of memory. */
         EXHAUSTS,
-        /** It says why in two lines. */
+        /** Fails with a two-line message. */
         VERBOSE,
-        /** It throws for the fourth sample of a problem, and likes the second and third. */
+        /** Throws on a problem's fourth sample, and rewards the second and third. */
         FOURTH
     }
 

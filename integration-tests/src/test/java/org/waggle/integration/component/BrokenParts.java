@@ -28,13 +28,13 @@ import org.waggle.common.spi.StepContext;
 import org.waggle.common.spi.Task;
 import org.waggle.common.spi.TokenArrays;
 
-/** A component of each axis that throws when it is asked. */
+/** One component per extension point, each of which throws when called. */
 final class BrokenParts {
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, 3);
 
     private BrokenParts() {}
 
-    /** Of a class that a driver without the jar wouldn't know, with something that can't travel. */
+    /** A non-serializable exception, whose class a driver without the jar could not load. */
     private static final class Defect extends RuntimeException {
         @SuppressWarnings({"unused", "serial"})
         private final Object unserializable = new Object();

@@ -9,12 +9,12 @@ import org.waggle.executor.BuiltinPlugin;
 public final class ComponentList {
     private ComponentList() {}
 
-    /** Prints them, a line each. */
+    /** Prints one component per line. */
     public static void main(String[] arguments) {
         lines().forEach(System.out::println);
     }
 
-    /** Their axes and names. */
+    /** Returns each component's extension point and name. */
     public static List<String> lines() {
         ComponentRegistry registry = ComponentRegistry.of(new BuiltinPlugin());
         List<String> lines = new ArrayList<>();

@@ -10,29 +10,26 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
 
-/**
- * Failures that a test plants, as files in a folder that all JVMs of a run see. Each strikes once: whoever deletes its
- * file.
- */
+/** Injects faults through files in a folder that all JVMs of a run share. Each fires once, in the JVM that deletes its file. */
 public final class Faults {
-    /** Name of the system property that tells the folder. */
+    /** The system property that holds the folder. */
     public static final String FOLDER = "waggle.test.faults";
 
     private static final int POLL_MILLIS = 5;
 
     private Faults() {}
 
-    /** What happens at a place in the code. */
+    /** What happens at an injection point. */
     public enum Kind {
         /** It throws. */
         THROW,
-        /** Its process ends at once, as by kill -9. */
+        /** The process exits immediately, as with kill -9. */
         HALT,
         /** Spark drops the blocks of the training state; only in local mode. */
         DROP_STATE,
         /** As {@link #DROP_STATE}, and it plants itself again. */
         ALWAYS_DROP_STATE,
-        /** It never returns; a file {@code PLACE.paused} says that it is there. */
+        /** The call blocks forever, after creating the file {@code PLACE.paused}. */
         PAUSE,
         /** As {@link #PAUSE}, until somebody {@linkplain Faults#release releases} it. */
         WAIT;
@@ -48,12 +45,12 @@ public final class Faults {
         Files.createFile(kind.file(folder, place));
     }
 
-    /** The file that appears when a planted pause is reached. */
+    /** Returns the file that appears when an injected pause is reached. */
     public static Path paused(Path folder, String place) {
         return folder.resolve(place + ".paused");
     }
 
-    /** Lets go on what waits at a place. */
+    /** Unblocks the call that waits at an injection point. */
     public static void release(Path folder, String place) throws IOException {
         Files.createFile(released(folder, place));
     }

@@ -5,7 +5,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.spi.CompletionReward;
 
-/** How much of a completion is like the answer; a random model gets some of it, so that there is something to learn. */
+/** Rewards character overlap with the ground truth, so that even a random model gets a learning signal. */
 @Doc("Share of the places at which completion and answer have the same character.")
 public record Likeness() implements CompletionReward {
     @Override

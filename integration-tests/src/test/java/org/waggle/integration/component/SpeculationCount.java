@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerTaskStart;
 
-/** Counts, in a driver of this JVM's, the second copies of tasks that Spark starts by speculation. */
+/** Counts the speculative tasks of a driver in this JVM. */
 public final class SpeculationCount extends SparkListener {
     /** Application settings under which speculation is on, but finds no task slow enough. */
     public static final Map<String, String> IDLE = Map.of(
@@ -23,7 +23,7 @@ public final class SpeculationCount extends SparkListener {
 
     private final AtomicInteger tasks = new AtomicInteger();
 
-    /** How many there were. */
+    /** Returns the number of speculative tasks so far. */
     public int tasks() {
         return tasks.get();
     }

@@ -8,7 +8,7 @@ import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.Objective;
 import org.waggle.common.spi.TokenArrays;
 
-/** Another objective, at whose place in the code a test can plant failures: {@code gradient-STEP}. */
+/** Wraps an objective with the fault injection point {@code gradient-STEP}. */
 @Doc("Another objective, in which tests plant failures.")
 public record Watched(@Doc("The other objective.") Objective objective) implements Objective {
     @Override

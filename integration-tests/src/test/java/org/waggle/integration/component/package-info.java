@@ -1,4 +1,4 @@
-/** Components that only tests have, as a user's jar would bring them. */
+/** Test-only components, registered like those in a user's jar. */
 @NullMarked
 package org.waggle.integration.component;
 

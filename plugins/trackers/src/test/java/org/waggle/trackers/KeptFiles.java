@@ -18,7 +18,7 @@ public final class KeptFiles implements TrackerFiles {
     private final Map<String, ByteArrayOutputStream> files = new LinkedHashMap<>();
     private final Map<String, KeptFiles> folders = new LinkedHashMap<>();
 
-    /** The run {@code bees-2} of the recipe {@code bees}, after steps that were given before. */
+    /** Returns the run {@code bees-2} of the recipe {@code bees}, with {@code given} steps already logged. */
     public TrackedRun run(int given) {
         return new TrackedRun("bees", "bees-2", given, new TreeMap<>(Map.of("seed", "1")), this);
     }

@@ -131,7 +131,7 @@ public record RequiredColumns(
         return new RequiredColumns(false, false, false, columns, columns).readBy(Consumers.of(rewards));
     }
 
-    /** Names of columns that go to the rewards. */
+    /** Returns the names of the columns that are passed to rewards. */
     private static Set<String> named(Stream<Task> tasks) {
         return tasks.map(DerivedTask::source)
                 .flatMap(task -> task instanceof RowTask data ? data.columns().keySet().stream() : Stream.empty())

@@ -2,9 +2,9 @@ package org.waggle.driver.dataset.validation;
 
 /** A dataset row's status: the split it belongs to, or why it was dropped. */
 public enum RowStatus {
-    /** It is a problem of the training split. */
+    /** The row belongs to the training split. */
     TRAIN("to train on"),
-    /** It is a problem of the held-out split. */
+    /** The row belongs to the held-out split. */
     HELD_OUT("held out"),
     /** It is a training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
     NEGATIVE("labelled as bad and skipped by SFT"),
@@ -16,7 +16,7 @@ public enum RowStatus {
     IN_HELD_OUT("dropped as held out elsewhere"),
     /** It leaks too much of a held-out question. */
     CONTAMINATED("dropped as contaminated"),
-    /** It has more tokens than are allowed. */
+    /** The row exceeds the token limit. */
     TOO_LONG("dropped as too long"),
     /** None of its tokens counts in the loss, usually after truncation. */
     UNTRAINED("dropped with no token left to train on"),

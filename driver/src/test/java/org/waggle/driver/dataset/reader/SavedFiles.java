@@ -14,17 +14,17 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.task.DataFormat;
 
-/** Files as a test writes them, and what is read of them. */
+/** Writes data files and reads their rows back. */
 record SavedFiles(Path folder, DataFormat format, Set<String> wanted) {
     private static final Configuration HADOOP = new Configuration();
     private static final Storage STORAGE = new Storage(HADOOP);
 
-    /** Of each row the wanted columns, or what is wrong with it. */
+    /** Returns each row's requested columns, or its error. */
     List<String> rows(String name, byte[] bytes) throws IOException {
         return rows(name, bytes, Math.max(bytes.length, 1));
     }
 
-    /** The same, in parts of some bytes each. */
+    /** Reads the file in parts of {@code partBytes} each. */
     List<String> rows(String name, byte[] bytes, int partBytes) throws IOException {
         Path file = Files.write(folder.resolve(name), bytes);
         List<String> rows = new ArrayList<>();

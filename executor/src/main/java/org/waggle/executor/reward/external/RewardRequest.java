@@ -28,7 +28,7 @@ final class RewardRequest {
     }
 
     /**
-     * The same, with a list of nulls for each column that the problem lacks.
+     * Encodes a group, with a list of nulls for each column that the problem lacks.
      *
      * @param names of columns that another problem may have
      */

@@ -19,7 +19,7 @@ final class Equivalence {
 
     private Equivalence() {}
 
-    /** True if the answer is right. */
+    /** Returns whether an answer is equivalent to the ground truth. */
     static boolean agree(MathExpression reference, MathExpression answer) {
         MathExpression wanted = unwrapped(Signs.expanded(reference));
         MathExpression given = unwrapped(Signs.expanded(answer));

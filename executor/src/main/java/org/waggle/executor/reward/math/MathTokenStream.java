@@ -33,7 +33,7 @@ final class MathTokenStream {
         return token;
     }
 
-    /** Takes a token if it is the next one. */
+    /** Consumes the next token if it matches. */
     boolean skip(String token) {
         boolean isNext = peek().equals(token);
         next += isNext ? 1 : 0;

@@ -29,7 +29,7 @@ final class Units {
         return Call.of(unit.group(1) != null ? CENTS : unit.group(2).equalsIgnoreCase("a") ? "am" : "pm", value);
     }
 
-    /** True if one of two values has a unit. */
+    /** Returns whether either value has a unit. */
     static boolean isIn(MathExpression one, MathExpression other) {
         return !of(one).isEmpty() || !of(other).isEmpty();
     }

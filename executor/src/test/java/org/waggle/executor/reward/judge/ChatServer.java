@@ -16,12 +16,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** A server on this machine with OpenAI's chat interface, which says what a test wants. */
+/** A local mock of OpenAI's chat completions API. */
 public final class ChatServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * What it sends.
+     * An HTTP response.
      *
      * @param retryAfter the header; empty for none
      */
@@ -53,12 +53,12 @@ public final class ChatServer implements AutoCloseable {
         server.start();
     }
 
-    /** One that replies to what it is told. */
+    /** Starts a server that maps each prompt to a completion. */
     public static ChatServer saying(Function<String, String> reply) {
         return sending(text -> said(reply.apply(text), "stop"));
     }
 
-    /** One that answers to what it is told in any way. */
+    /** Starts a server that maps each prompt to an arbitrary HTTP response. */
     public static ChatServer sending(Function<String, Response> answer) {
         return new ChatServer(answer.compose(ChatServer::text));
     }
@@ -71,22 +71,22 @@ public final class ChatServer implements AutoCloseable {
         return new Response(200, completion.toString().getBytes(UTF_8), "");
     }
 
-    /** What a request tells the model. */
+    /** Returns a request's prompt. */
     public static String text(JsonNode request) {
         return request.path("messages").path(0).path("content").asText();
     }
 
-    /** Requests so far, in the order of their texts and seeds, as several come at once. */
+    /** Returns the requests so far, sorted because they arrive concurrently. */
     public List<String> asked() {
         return asked.stream().map(JsonNode::toString).sorted().toList();
     }
 
-    /** What it was told so far, in the order of the texts. */
+    /** Returns the prompts received so far, sorted. */
     public List<String> texts() {
         return asked.stream().map(ChatServer::text).sorted().toList();
     }
 
-    /** A spec of a judge that asks it, with further keys. */
+    /** Returns the YAML of an LLM judge that uses this server, with extra keys. */
     public String judge(String keys) {
         return "{type: judge, model: m, question: 'Is it right?', retries: 0, server: '%s'%s}"
                 .formatted(url(), keys.isEmpty() ? "" : ", " + keys);

@@ -62,7 +62,7 @@ public record InformativeTokens(
         return advantage.estimate(group);
     }
 
-    /** |A| H of every token. */
+    /** Returns |advantage| × entropy for every token. */
     private static float[][] values(AdvantageEstimator advantage, ScoredGroup group) {
         float[][] values = advantage.estimate(group);
         for (int place = 0; place < values.length; place++) {

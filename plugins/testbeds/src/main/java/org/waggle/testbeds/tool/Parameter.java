@@ -18,7 +18,7 @@ record Parameter(String name, Kind kind, List<String> words) {
     enum Kind {
         NUMBER,
         TEXT,
-        /** False for the first word, true for the second. */
+        /** A boolean: false for the parameter's first word, true for its second. */
         SWITCH
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** As much of an MLflow server as one run needs: it keeps what it gets, and answers with that. */
+/** A minimal in-memory MLflow server for one run. */
 final class FakeServer implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
 
