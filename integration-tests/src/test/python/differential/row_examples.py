@@ -89,7 +89,9 @@ def of_waggle(spark: SparkSession, plan: Plan, rows: Any, held_out: Any = None) 
 def _read(spark: SparkSession, settings: Row, folder: Path) -> tuple[Examples, str]:
     root, util = spark._jvm.org.waggle, spark._jvm.java.util
     driver, storage = root.driver, root.common.storage.Storage(spark._jsc.hadoopConfiguration())
-    reader = root.common.recipe.RecipeReader(_components(spark), driver.run.RunSurroundings(storage, spark._jsc.getConf()))
+    reader = root.common.recipe.RecipeReader(
+        _components(spark), driver.resolve.RunResolutionContext(storage, spark._jsc.getConf())
+    )
     recipe = reader.read("rows", "{}", [f"{path}={json.dumps(value)}" for path, value in settings.items()])
     model, snapshot = root.executor.model.Models.ofNodes(recipe, storage).get(0).spec(), storage.qualified(str(folder))
     task = driver.dataset.Datasets.opened(spark._jsc, recipe, model, snapshot, util.stream.Stream.builder()).task()

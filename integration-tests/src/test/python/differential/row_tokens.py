@@ -94,10 +94,10 @@ class Waggle:
         self._prompts = package.Prompts(
             self._root.executor.tokenizer.Tokenizer.of(files), package.ChatTemplate.of(files), self._recipe
         )
-        self._replies = self._root.executor.gradient.Replies(self._prompts)
+        self._replies = self._root.executor.gradient.CompletionEncoder(self._prompts)
         self._seed, self._dataset = self._root.common.data.Seed(0), self._root.driver.dataset
         self._empty, tasks = self._java.util.Collections.emptySortedMap(), self._root.executor.task
-        self._limits = (tasks.HeldOut.Share(0.0), 100_000, tasks.Unfit.REFUSE, tasks.Unfit.REFUSE)
+        self._limits = (tasks.HeldOut.Share(0.0), 100_000, tasks.BadRowAction.REFUSE, tasks.BadRowAction.REFUSE)
 
     def _map(self, values: dict[str, str]) -> Any:
         result = self._java.util.TreeMap()
@@ -106,7 +106,7 @@ class Waggle:
 
     def _needs(self, row: Row) -> Any:
         is_sft = not {"messages", "completion", "text"}.isdisjoint(row)
-        return self._dataset.validation.Needs(is_sft, "chosen" in row, False, self._empty, self._empty)
+        return self._dataset.validation.RequiredColumns(is_sft, "chosen" in row, False, self._empty, self._empty)
 
     def _settings(self, columns: Any, name: str, file_type: str | None = None) -> Any:
         tasks = self._root.executor.task
@@ -139,11 +139,11 @@ class Waggle:
         """Returns the sequences of each row of a DataFrame or a file, after they went through a snapshot."""
         look = self._dataset.source
         if isinstance(source, str):
-            files = look.DataLook(self._root.common.storage.Storage(spark._jsc.hadoopConfiguration()), source)
+            files = look.FileSchemaInference(self._root.common.storage.Storage(spark._jsc.hadoopConfiguration()), source)
             settings = self._settings(files.columns(files.format()), source, files.format().name())
         else:
             source.createOrReplaceGlobalTempView("generated_rows")
-            settings = self._settings(look.TableLook.columns(source._jdf, "rows"), "global_temp.generated_rows")
+            settings = self._settings(look.TableSchemaInference.columns(source._jdf, "rows"), "global_temp.generated_rows")
         needs, folder = self._needs(first), spark._jvm.org.apache.hadoop.fs.Path(snapshot)
         task = self._dataset.Datasets.opened(spark._jsc, settings, None, needs, folder, self._java.util.stream.Stream.builder())
         split = self._root.common.data.Split.TRAIN

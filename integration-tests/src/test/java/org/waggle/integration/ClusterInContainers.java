@@ -22,7 +22,10 @@ import org.testcontainers.containers.output.WaitingConsumer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.lifecycle.Startables;
 
-/** Runs the image as a networked cluster of a master, three workers and a driver, with read-only root file systems and a shared run folder. */
+/**
+ * Runs the image as a networked cluster of a master, three workers and a driver, with read-only root file systems and a
+ * shared run folder.
+ */
 class ClusterInContainers {
     private static final int STEPS = 12;
     private static final int LOST_AFTER = 4;

@@ -36,7 +36,11 @@ import org.waggle.common.swarm.PeerFolder;
 import org.waggle.driver.swarm.Meet;
 import org.waggle.executor.task.Addition;
 
-/** Five malicious swarm members, each publishing eight signed groups per second: wrong answers; valid problems with nonsense completions; replayed groups; files that are corrupted, truncated or grown to 2 GiB after publication; and held-out or invalid problems. */
+/**
+ * Five malicious swarm members, each publishing eight signed groups per second: wrong answers; valid problems with
+ * nonsense completions; replayed groups; files that are corrupted, truncated or grown to 2 GiB after publication; and
+ * held-out or invalid problems.
+ */
 final class HostilePeers {
     private static final int GROUPS = 8;
     private static final long TWO_GIGABYTES = 1L << 31;

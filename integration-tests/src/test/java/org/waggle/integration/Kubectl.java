@@ -14,7 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Runs {@code kubectl} on the cluster in {@code KUBECONFIG}, which needs the Kubeflow operator and a claim {@code runs} that all pods can mount.
+ * Runs {@code kubectl} on the cluster in {@code KUBECONFIG}, which needs the Kubeflow operator and a claim {@code runs}
+ * that all pods can mount.
  *
  * @param namespace a namespace that the operator watches
  * @param image the name by which nodes pull the {@code deploy/Dockerfile} image

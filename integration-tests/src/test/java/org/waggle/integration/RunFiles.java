@@ -104,7 +104,10 @@ record RunFiles(java.nio.file.Path root) {
         return new Ledger(STORAGE, folder().ledger()).entries();
     }
 
-    /** Returns the entries of peers' groups in phase {@code grpo} of {@code tiny.yaml}; their ordinals follow the node's own. */
+    /**
+     * Returns the entries of peers' groups in phase {@code grpo} of {@code tiny.yaml}; their ordinals follow the node's
+     * own.
+     */
     List<LedgerEntry> external() {
         return ledger().stream()
                 .filter(entry -> entry.step() > TINY_WARM_UP)

@@ -25,7 +25,10 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
 
-/** An in-memory object store with the documented quirks of GCS and S3: closing a stream publishes even a partial object, an advertised append may fail, and a lost put-if-absent may report a conflict. */
+/**
+ * An in-memory object store with the documented quirks of GCS and S3: closing a stream publishes even a partial object,
+ * an advertised append may fail, and a lost put-if-absent may report a conflict.
+ */
 public final class ObjectStore extends FilterFileSystem {
     /** The file whose first conditional write fails with a conflict and stores nothing. */
     static final String CONTENDED = "contended";

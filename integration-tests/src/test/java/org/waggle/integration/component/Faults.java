@@ -10,7 +10,10 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
 
-/** Injects faults through files in a folder that all JVMs of a run share. Each fires once, in the JVM that deletes its file. */
+/**
+ * Injects faults through files in a folder that all JVMs of a run share. Each fires once, in the JVM that deletes its
+ * file.
+ */
 public final class Faults {
     /** The system property that holds the folder. */
     public static final String FOLDER = "waggle.test.faults";
