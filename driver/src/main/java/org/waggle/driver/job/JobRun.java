@@ -1,10 +1,12 @@
 package org.waggle.driver.job;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
@@ -21,7 +23,7 @@ import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.metrics.NumberText;
 import org.waggle.driver.progress.RunConsole;
-import org.waggle.driver.progress.Shell;
+import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.run.Reports;
 import org.waggle.driver.run.StoredCode;
 import org.waggle.driver.run.StoredPaths;
@@ -35,9 +37,7 @@ public final class JobRun {
     /** The metric that counts a step's rows in the table of evaluations. */
     public static final String EVALUATIONS = "evaluations/count";
 
-    /** The metric that has a step's seconds. */
-    public static final String SECONDS = "time/step";
-
+    private static final String SECONDS = "time/step";
     private static final int PRINTED_STEPS = 20;
 
     private final JavaSparkContext spark;
@@ -70,6 +70,15 @@ public final class JobRun {
         try (JobCode code = JobCode.bind(recipe.job(), StoredCode.originals(recipe), settings)) {
             code.job().open(new JobCheckpoints.Start(new Seed(recipe.seed()), Optional.empty()));
         }
+    }
+
+    /** Creates the folder of a new run. The recipe is written last, so a failed start leaves no run behind. */
+    public static void prepare(JavaSparkContext spark, JobRecipe recipe, Path root, String recipeYaml) {
+        Storage storage = new Storage(spark.hadoopConfiguration());
+        new ClusterResources(spark).prepare(recipe);
+        RunFolder folder = RunFolder.create(storage, root);
+        new StoredPaths(storage, folder).store(recipe);
+        storage.replace(folder.recipe(), recipeYaml.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Runs the remaining steps in a folder that has the recipe, and returns the metrics of all steps. */
@@ -138,10 +147,7 @@ public final class JobRun {
                     .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
         }
         if (stops) {
-            throw new RunException(
-                    FailureKind.STOPPED,
-                    "Stopped with a checkpoint after step %d (resume with: %s)"
-                            .formatted(step, Shell.waggle("train", "--resume", Storage.shown(folder.root()))));
+            throw new RunException(FailureKind.STOPPED, ResumeHint.of(folder).stopped(step));
         }
     }
 }

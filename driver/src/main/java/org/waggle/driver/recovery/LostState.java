@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.driver.progress.Shell;
 
 /** Detects that Spark has lost state permanently: all replicas of a block, or a shuffle that cannot be recomputed. */
 final class LostState {
@@ -29,7 +28,7 @@ final class LostState {
         return new RunException(
                 FailureKind.LOST,
                 "Lost state: Spark aborted the job after losing executors, %s (resume from the last checkpoint with: %s)"
-                        .formatted(sign, Shell.waggle("train", "--resume", run)),
+                        .formatted(sign, new ResumeHint(run).command()),
                 failure);
     }
 

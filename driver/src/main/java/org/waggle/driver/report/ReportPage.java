@@ -22,7 +22,7 @@ public final class ReportPage {
         String body = "<h1>" + Markup.escape(data.name()) + "</h1>\n"
                 + setup.html(data.checkpoint())
                 + (data.lines().isEmpty() ? "<p>No step has ended yet.</p>\n" : facts(run) + charts.overview())
-                + (setup.job().isEmpty() ? PreviewSection.html(data.previews()) : "")
+                + (setup.hasModels() ? PreviewSection.html(data.previews()) : "")
                 + data.group().map(GroupSection::html).orElse("")
                 + hints(data.lines())
                 + charts.details()

@@ -19,7 +19,7 @@ record SetupSection(SortedMap<String, String> keys) {
     String html(String checkpoint) {
         List<String> models = components("models\\.[^.]+").toList();
         return "<dl class=\"setup\">\n"
-                + row("Job", Stream.of(job()))
+                + row("Job", Stream.of(type("job")))
                 + row("Model", models.stream().map(path -> (models.size() > 1 ? name(path) + ": " : "") + model(path)))
                 + row(
                         "Data",
@@ -32,9 +32,8 @@ record SetupSection(SortedMap<String, String> keys) {
                 + "</dl>\n";
     }
 
-    /** Returns the type of the recipe's job; empty if it trains models. */
-    String job() {
-        return type("job");
+    boolean hasModels() {
+        return keys.keySet().stream().anyMatch(key -> key.startsWith("models."));
     }
 
     private static String row(String name, Stream<String> values) {

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileUtil;
@@ -42,7 +43,7 @@ public final class ArmRuns implements ArmRunner {
     private static final String HALF = ".half-a-copy";
 
     private final JavaSparkContext spark;
-    private final Path root;
+    private final Target target;
     private final Arms arms;
     private final RecipeWriter writer;
     private final RunConsole screen;
@@ -72,17 +73,35 @@ public final class ArmRuns implements ArmRunner {
         public Target {
             columns = List.copyOf(columns);
         }
-    }
 
-    private final String metric;
-    private final List<String> columns;
+        /**
+         * Announces one arm, runs it in its folder, and collects its results.
+         *
+         * @param samples name of the metric that counts a step's samples
+         * @param runner starts or resumes the run in a folder, and returns the metrics of all its steps
+         */
+        public ArmResult run(
+                Arm arm, long seed, RunConsole console, String samples, Function<RunFolder, List<MetricsLine>> runner) {
+            RunFolder folder = new RunFolder(new Path(root, name(arm, seed)));
+            console.out().println("arm %s, seed %d: %s".formatted(arm.name(), seed, Storage.shown(folder.root())));
+            List<MetricsLine> lines = runner.apply(folder);
+            double seconds = lines.stream()
+                    .mapToDouble(line -> line.number(SECONDS).orElse(0))
+                    .sum();
+            return new ArmResult(
+                    arm.name(),
+                    seed,
+                    ArmResult.curve(
+                            lines, metric, line -> (long) line.number(samples).orElse(0)),
+                    seconds / MINUTE,
+                    columns.stream().map(name -> ArmResult.column(lines, name)).toList());
+        }
+    }
 
     /** Creates a runner that stores its runs under the target's root. */
     public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, RunConsole screen) {
         this.spark = spark;
-        this.root = target.root();
-        this.metric = target.metric();
-        this.columns = target.columns();
+        this.target = target;
         this.arms = arms;
         this.writer = writer;
         this.screen = screen;
@@ -96,9 +115,10 @@ public final class ArmRuns implements ArmRunner {
 
     @Override
     public ArmResult run(Arm arm, long seed) {
-        Recipe given = arms.recipe(arm, seed);
-        RunFolder folder = new RunFolder(new Path(root, name(arm, seed)));
-        screen.out().println("arm %s, seed %d: %s".formatted(arm.name(), seed, Storage.shown(folder.root())));
+        return target.run(arm, seed, screen, COUNT, folder -> startOrResume(arms.recipe(arm, seed), folder));
+    }
+
+    private List<MetricsLine> startOrResume(Recipe given, RunFolder folder) {
         if (!storage.exists(folder.recipe())) {
             prepareArms();
             branch(given, folder);
@@ -106,16 +126,7 @@ public final class ArmRuns implements ArmRunner {
         String stored = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
         Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, screen.out()::println);
         requireSame(recipe, folder);
-        List<MetricsLine> lines = train(recipe, folder);
-        double seconds = lines.stream()
-                .mapToDouble(line -> line.number(SECONDS).orElse(0))
-                .sum();
-        return new ArmResult(
-                arm.name(),
-                seed,
-                ArmResult.curve(lines, metric, line -> (long) line.number(COUNT).orElse(0)),
-                seconds / MINUTE,
-                columns.stream().map(name -> ArmResult.column(lines, name)).toList());
+        return train(recipe, folder);
     }
 
     /** Prepares all arms once, so that a file only the last arm needs is checked before the first trains. */
@@ -157,8 +168,8 @@ public final class ArmRuns implements ArmRunner {
         storage.makeFolder(folder.root());
         storage.replace(mark, new byte[0]);
         new SharedPhases(arms.recipes(), writer).of(recipe).ifPresent(first -> {
-            RunFolder shared =
-                    new RunFolder(new Path(root, "warm-up-" + writer.hash(first).substring(0, 12)));
+            RunFolder shared = new RunFolder(
+                    new Path(target.root(), "warm-up-" + writer.hash(first).substring(0, 12)));
             if (!storage.exists(shared.recipe())) {
                 branch(first, shared);
             }

@@ -41,9 +41,9 @@ import org.waggle.driver.progress.ClosingSummary.Effort;
 import org.waggle.driver.progress.ProgressDisplay;
 import org.waggle.driver.progress.ProgressDisplay.Progress;
 import org.waggle.driver.progress.RunConsole;
-import org.waggle.driver.progress.Shell;
 import org.waggle.driver.recovery.ExecutorLosses;
 import org.waggle.driver.recovery.Recovery;
+import org.waggle.driver.recovery.ResumeHint;
 import org.waggle.driver.recovery.StateProtection;
 import org.waggle.driver.stage.RunCode;
 import org.waggle.driver.stage.SampleStore;
@@ -172,6 +172,7 @@ public final class TrainingRun {
         Recovery recovery =
                 new Recovery(spark, screen, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
         Trackers trackers = new Trackers(recipe, folder, storage);
+        ResumeHint resume = ResumeHint.of(folder);
         RunEnd end = RunEnd.FAILED;
         try {
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
@@ -184,23 +185,19 @@ public final class TrainingRun {
             // Includes checked exceptions, which Scala does not declare.
             if (stop.isRequested() && !stop.isCommitted()) {
                 end = RunEnd.STOPPED;
-                throw new RunException(FailureKind.STOPPED, stopped(newest(store)), e);
+                throw new RunException(FailureKind.STOPPED, resume.stopped(newest(store)), e);
             }
             NoServerException.in(e).ifPresent(failure -> {
                 throw new RunException(
                         failure.kind(),
                         "%s\n%s. To use other servers, add --set 'rollouts.urls=[URL]'"
-                                .formatted(failure.getMessage(), stopped(newest(store))),
+                                .formatted(failure.getMessage(), resume.stopped(newest(store))),
                         e);
             });
             throw e;
         } finally {
-            trackers.end(end, goingOn(), screen::say);
+            trackers.end(end, resume.command(), screen::say);
         }
-    }
-
-    private String goingOn() {
-        return Shell.waggle("train", "--resume", Storage.shown(folder.root()));
     }
 
     /** Returns the step of the latest checkpoint, or 0 if there is none. */
@@ -211,13 +208,6 @@ public final class TrainingRun {
     private int lastStep() {
         List<MetricsLine> lines = Reports.lines(storage, folder);
         return lines.isEmpty() ? 0 : lines.get(lines.size() - 1).step();
-    }
-
-    private String stopped(int checkpoint) {
-        return "Stopped %s (resume with: %s)"
-                .formatted(
-                        checkpoint == 0 ? "before the first checkpoint" : "with a checkpoint after step " + checkpoint,
-                        goingOn());
     }
 
     /** A phase that stops early renumbers the steps after it, so the rest of the run is planned again. */

@@ -40,7 +40,7 @@ class ReportPageTest {
                 .contains("<div><dt>Updates</dt><dd>8<small>of the optimizer</small>")
                 // four steps of 1.5 s
                 .contains("<div><dt>Time</dt><dd>6s<small>in steps</small>")
-                .contains("<details><summary>Recipe</summary><pre>seed: 1\n</pre></details>");
+                .contains("<details><summary>Recipe</summary><pre>models: {m: {type: t}}\n</pre></details>");
     }
 
     @Test
@@ -219,7 +219,8 @@ class ReportPageTest {
                 Map.of("episodes/turns", 2.0, "episodes/tool_calls", 1.0, "episodes/truncated", 0.5);
         List<MetricsLine> lines = List.of(new MetricsLine(1, "rl", "policy", 1, numbers, List.of()));
 
-        String html = ReportPage.html(new ReportData("r", "seed: 1", "", "", lines, previews, Optional.of(group)));
+        String html = ReportPage.html(
+                new ReportData("r", "models: {m: {type: t}}", "", "", lines, previews, Optional.of(group)));
 
         assertThat(parse(html).getElementsByTagName("script").getLength()).isZero();
         assertThat(titles(html)).containsExactly("Turns and tool calls", "Episodes cut off by a limit");
@@ -290,8 +291,8 @@ class ReportPageTest {
     }
 
     private static String page(List<MetricsLine> lines) {
-        return ReportPage.html(
-                new ReportData("my-run", "seed: 1\n", "placement plain: here", "", lines, List.of(), Optional.empty()));
+        return ReportPage.html(new ReportData(
+                "my-run", "models: {m: {type: t}}\n", "placement plain: here", "", lines, List.of(), Optional.empty()));
     }
 
     private static List<MetricsLine> run() {

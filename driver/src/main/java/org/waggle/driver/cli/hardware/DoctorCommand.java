@@ -9,15 +9,13 @@ import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.FailureKind;
-import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.cli.training.JobLauncher;
+import org.waggle.driver.cli.training.Launcher;
 import org.waggle.driver.doctor.Doctor;
 import org.waggle.driver.doctor.Finding;
-import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.resolve.LazySpark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,24 +65,20 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private int examine(LazySpark cluster) {
         Storage storage = spark.storage();
-        Optional<Record> read =
-                Optional.ofNullable(recipe).map(source -> read(RecipeText.of(source, storage), cluster));
-        Optional<Recipe> phases = read.filter(Recipe.class::isInstance).map(Recipe.class::cast);
-        Optional<RunMemory> need = phases.map(it -> RunMemory.of(it, storage));
-        String folder = run == null ? "runs/" + phases.map(Recipe::name).orElse("doctor") : run;
-        Path beside = storage.qualified(folder).getParent();
-
-        List<Finding> findings = Doctor.examine(cluster.context(), beside, read, need);
+        Optional<Launcher.Requirements> needs = Optional.ofNullable(recipe)
+                .map(source -> RecipeText.of(source, storage))
+                .map(text -> Launcher.of(List.of(text), recipes, spark).requirements(text, cluster));
+        Path parent =
+                run == null ? storage.qualified("runs") : storage.qualified(run).getParent();
+        List<Finding> findings = Doctor.examine(
+                cluster.context(),
+                parent,
+                needs.map(Launcher.Requirements::recipe),
+                needs.flatMap(Launcher.Requirements::memory));
         System.out.print(json ? json(findings) : table(findings));
         return findings.stream().anyMatch(it -> it.verdict() == Finding.Verdict.FAILED)
                 ? FailureKind.RESOURCE.exitCode()
                 : 0;
-    }
-
-    private Record read(RecipeText text, LazySpark cluster) {
-        return text.isJob()
-                ? new JobLauncher(spark).read(text, recipes.overrides())
-                : RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster));
     }
 
     private static String table(List<Finding> findings) {

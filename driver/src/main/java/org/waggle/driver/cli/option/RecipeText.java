@@ -9,7 +9,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.JobRecipes;
 import org.waggle.common.recipe.RecipeEncoding;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
@@ -50,11 +49,6 @@ public record RecipeText(String name, String text) {
     /** Returns a run's resolved recipe. */
     public static RecipeText of(RunFolder run, Storage storage) {
         return new RecipeText(run.recipe().toString(), new String(storage.read(run.recipe()), StandardCharsets.UTF_8));
-    }
-
-    /** Returns whether the recipe names a job instead of phases. */
-    public boolean isJob() {
-        return JobRecipes.isJob(name, text);
     }
 
     private static String text(String source, byte[] bytes) {

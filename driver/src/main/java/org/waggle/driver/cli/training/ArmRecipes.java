@@ -5,15 +5,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.DeferredRecipeError;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.compare.Arm;
+import org.waggle.driver.phase.StepMetrics;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.run.ArmRuns;
 
@@ -36,8 +40,34 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     private record Kept(Recipe recipe, String given) {}
 
+    /** Adds an arm's recipe for each seed, and returns an error if one does not measure the compared metric. */
+    Optional<DeferredRecipeError> add(ComparisonInput input, Arm arm) {
+        String metric = input.file().metric();
+        for (long seed : input.file().seeds()) {
+            List<String> measured =
+                    measured(read(ArmRuns.name(arm, seed), input.recipe(arm), input.overrides(arm, seed)));
+            if (!measured.contains(metric)) {
+                return Optional.of(new DeferredRecipeError(
+                        "metric",
+                        "Invalid metric: %s (must be one of %s, which arm %s measures)"
+                                .formatted(metric, measured, arm.name())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> measured(Recipe recipe) {
+        Stream<String> ofPairs = recipe.phases().stream()
+                .filter(phase -> !phase.trains() && phase.sampling().isEmpty())
+                .flatMap(phase -> recipe.of(phase).rewards().keySet().stream())
+                .map(reward -> StepMetrics.PAIR_ACCURACY + reward);
+        return Stream.concat(recipe.evaluatorMetrics().stream(), ofPairs)
+                .distinct()
+                .toList();
+    }
+
     /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
-    Recipe read(String name, RecipeText text, List<String> overrides) {
+    private Recipe read(String name, RecipeText text, List<String> overrides) {
         RawRecipe given = RecipeOptions.given(text, overrides, around);
         Recipe recipe = isKept(name, given.text())
                 ? options.stored(around.storage(), file(name))

@@ -1,34 +1,20 @@
 package org.waggle.driver.cli.training;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.DeferredRecipeError;
-import org.waggle.common.recipe.JobRecipe;
-import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
-import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.compare.ArmsFile;
 import org.waggle.driver.compare.Comparison;
 import org.waggle.driver.compare.ComparisonReport;
-import org.waggle.driver.phase.StepMetrics;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.progress.Shell;
 import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
@@ -68,88 +54,19 @@ public final class CompareCommand implements Callable<Integer> {
         if (recipes.seed().isPresent()) {
             throw RunException.input("Invalid command: compare takes its seeds from %s (omit --seed)", arms);
         }
-        String text = RecipeOptions.text(arms);
-        Storage storage = spark.storage();
-        RecipeReader reader = new RecipeReader(RecipeOptions.components());
-        ArmsFile given = reader.read(ArmsFile.class, arms.toString(), text, read -> Optional.empty());
-        org.apache.hadoop.fs.Path root = storage.qualified(run == null ? "runs/" + given.name() : run);
-        if (given.arms().stream()
-                .allMatch(arm -> Files.isRegularFile(file(arm)) && text(arm).isJob())) {
-            compareJobs(given, root, text);
-            return 0;
-        }
-        try (LazySpark cluster = spark.lazily(given.name())) {
-            ArmRecipes read = new ArmRecipes(
-                    recipes, spark.surroundings(cluster), new org.apache.hadoop.fs.Path(root, "recipes"));
-            ArmsFile file = reader.read(ArmsFile.class, arms.toString(), text, it -> objection(it, read));
-            compare(cluster, file, read, root, text);
-        }
-        return 0;
-    }
-
-    private void compare(
-            LazySpark cluster, ArmsFile file, ArmRecipes read, org.apache.hadoop.fs.Path root, String text) {
-        try (StopNotice notice = new StopNotice("Resume with: " + again());
-                JavaSparkContext context = cluster.context()) {
-            read.keep();
-            ArmRuns runner = new ArmRuns(
-                    context,
-                    new ArmRuns.Target(root, file.metricName(), file.columns()),
-                    read,
-                    recipes.writer(),
-                    new RunConsole(System.out, Surface.detected()));
-            write(new ComparisonReport(Comparison.run(file, runner)), root, text);
-            notice.finished();
-        }
-    }
-
-    private void compareJobs(ArmsFile file, org.apache.hadoop.fs.Path root, String text) {
-        JobLauncher jobs = new JobLauncher(spark);
-        BiFunction<Arm, Long, JobRecipe> recipe = (arm, seed) -> jobs.read(text(arm), overrides(arm, seed));
-        file.arms().forEach(arm -> jobs.validate(recipe.apply(arm, file.seeds().get(0))));
-        ArmRuns.Target target = new ArmRuns.Target(root, file.metricName(), file.columns());
-        try (StopNotice notice = new StopNotice("Resume with: " + again());
-                JavaSparkContext context = spark.open(file.name())) {
-            ArmRunner runner = (arm, seed) -> jobs.arm(context, recipe.apply(arm, seed), arm, target);
-            write(new ComparisonReport(Comparison.run(file, runner)), root, text);
-            notice.finished();
-        }
-    }
-
-    /** Returns the error of the first arm that can't run. An invalid recipe throws its own error when read. */
-    private Optional<DeferredRecipeError> objection(ArmsFile file, ArmRecipes read) {
-        return file.arms().stream()
-                .map(arm -> Files.isRegularFile(file(arm))
-                        ? unmeasured(file, arm, read)
-                        : Optional.of(new DeferredRecipeError(
-                                "arms.%s.recipe".formatted(arm.name()),
-                                "Cannot read recipe %s: there is no such file".formatted(file(arm)))))
-                .flatMap(Optional::stream)
-                .findFirst();
-    }
-
-    private Optional<DeferredRecipeError> unmeasured(ArmsFile file, Arm arm, ArmRecipes read) {
-        for (long seed : file.seeds()) {
-            Recipe recipe = read.read(ArmRuns.name(arm, seed), text(arm), overrides(arm, seed));
-            List<String> measured = measured(recipe);
-            if (!measured.contains(file.metric())) {
-                return Optional.of(new DeferredRecipeError(
-                        "metric",
-                        "Invalid metric: %s (must be one of %s, which arm %s measures)"
-                                .formatted(file.metric(), measured, arm.name())));
+        ComparisonInput input = new ComparisonInput(arms, recipes.overrides());
+        ArmsFile file = input.file();
+        org.apache.hadoop.fs.Path root = spark.storage().qualified(run == null ? "runs/" + file.name() : run);
+        try (LazySpark cluster = spark.lazily(file.name())) {
+            Function<JavaSparkContext, ArmRunner> runner = Launcher.of(input.existingRecipes(), recipes, spark)
+                    .arms(input, new ArmRuns.Target(root, file.metricName(), file.columns()), cluster);
+            try (StopNotice notice = new StopNotice("Resume with: " + again());
+                    JavaSparkContext context = cluster.context()) {
+                write(new ComparisonReport(Comparison.run(file, runner.apply(context))), root, input.text());
+                notice.finished();
             }
         }
-        return Optional.empty();
-    }
-
-    private static List<String> measured(Recipe recipe) {
-        Stream<String> ofPairs = recipe.phases().stream()
-                .filter(phase -> !phase.trains() && phase.sampling().isEmpty())
-                .flatMap(phase -> recipe.of(phase).rewards().keySet().stream())
-                .map(reward -> StepMetrics.PAIR_ACCURACY + reward);
-        return Stream.concat(recipe.evaluatorMetrics().stream(), ofPairs)
-                .distinct()
-                .toList();
+        return 0;
     }
 
     private String again() {
@@ -172,20 +89,5 @@ public final class CompareCommand implements Callable<Integer> {
 
     private static void put(Storage storage, org.apache.hadoop.fs.Path root, String name, String text) {
         storage.replace(new org.apache.hadoop.fs.Path(root, name), text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private RecipeText text(Arm arm) {
-        return new RecipeText(file(arm).toString(), RecipeOptions.text(file(arm)));
-    }
-
-    private Path file(Arm arm) {
-        return arms.resolveSibling(arm.recipe());
-    }
-
-    private List<String> overrides(Arm arm, long seed) {
-        List<String> overrides = new ArrayList<>(arm.set());
-        overrides.addAll(recipes.overrides());
-        overrides.add("seed=" + seed);
-        return overrides;
     }
 }

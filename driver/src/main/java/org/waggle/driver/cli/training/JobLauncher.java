@@ -1,12 +1,10 @@
 package org.waggle.driver.cli.training;
 
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
-import org.apache.hadoop.fs.Path;
+import java.util.function.Function;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.jspecify.annotations.Nullable;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
@@ -18,136 +16,148 @@ import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
 import org.waggle.driver.compare.Arm;
-import org.waggle.driver.compare.ArmResult;
-import org.waggle.driver.files.ClusterResources;
+import org.waggle.driver.compare.ArmRunner;
 import org.waggle.driver.job.JobRun;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.progress.ProgressDisplay.Surface;
 import org.waggle.driver.progress.RunConsole;
-import org.waggle.driver.progress.Shell;
+import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.run.ArmRuns;
-import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.stage.StopSignal;
 
-/** What {@code train}, {@code check} and {@code compare} do with a recipe that has a {@code job}. */
-public final class JobLauncher {
+/** Launches recipes that have the key {@code job}. */
+final class JobLauncher implements Launcher<JobRecipe> {
     private final JobRecipes recipes = new JobRecipes(RecipeOptions.components());
+    private final List<String> overrides;
     private final SparkOptions spark;
     private final Storage storage;
 
-    public JobLauncher(SparkOptions spark) {
+    JobLauncher(RecipeOptions options, SparkOptions spark) {
+        this.overrides = options.overrides();
         this.spark = spark;
         this.storage = spark.storage();
     }
 
-    /** Tries the user's code. */
-    void validate(JobRecipe recipe) {
-        JobRun.validate(recipe, spark.conf());
+    @Override
+    public Request<JobRecipe> request(RecipeText text, PartOptions parts) {
+        return new JobRequest(read(text, parts.forJob(overrides)));
     }
 
-    /** Parses a job's recipe with its overrides. */
-    public JobRecipe read(RecipeText text, List<String> overrides) {
-        return recipes.read(text.name(), text.text(), overrides);
-    }
-
-    /** Returns the resolved recipe, with secrets masked. */
-    String check(RecipeText text, List<String> overrides) {
-        JobRecipe recipe = read(text, overrides);
-        validate(recipe);
-        return RecipeSecrets.redact(text.name(), recipes.write(recipe));
-    }
-
-    /** Starts a run in a new folder, by default {@code runs/NAME}. */
-    void start(RecipeText text, List<String> overrides, @Nullable String run, Duration grace) {
-        JobRecipe recipe = read(text, overrides);
-        RunFolder folder = folder(recipe, run);
-        RunFolder.refuseTaken(storage, folder.root());
-        validate(recipe);
-        train(recipe, folder, grace, Lease::acquire);
-    }
-
-    /** Resumes the recipe's run if it exists, and starts it otherwise. */
-    void startOrResume(RecipeText text, List<String> overrides, @Nullable String run, Duration grace) {
-        JobRecipe recipe = read(text, overrides);
-        RunFolder folder = folder(recipe, run);
-        if (storage.exists(folder.recipe())) {
-            requireSame(recipe, folder);
-        } else {
-            validate(recipe);
-        }
-        train(recipe, folder, grace, TrainCommand::inherited);
-    }
-
-    void resume(RunFolder folder, List<String> overrides, Duration grace) {
-        if (!overrides.isEmpty()) {
+    @Override
+    public JobRecipe stored(RunFolder folder, List<String> changes) {
+        if (!changes.isEmpty()) {
             throw RunException.input(
                     "Invalid command: --resume uses the run's stored recipe (omit --set and settings)");
         }
-        train(stored(folder), folder, grace, Lease::acquire);
-    }
-
-    /** Runs or resumes one arm of a comparison. */
-    ArmResult arm(JavaSparkContext context, JobRecipe recipe, Arm arm, ArmRuns.Target target) {
-        RunFolder folder = new RunFolder(new Path(target.root(), ArmRuns.name(arm, recipe.seed())));
-        System.out.printf("arm %s, seed %d: %s%n", arm.name(), recipe.seed(), Storage.shown(folder.root()));
-        List<MetricsLine> lines;
-        try (Lease lease = Lease.acquire(storage, folder.lease())) {
-            lines = run(context, recipe, folder, StopSignal.never(), lease);
-        }
-        return new ArmResult(
-                arm.name(),
-                recipe.seed(),
-                ArmResult.curve(lines, target.metric(), line ->
-                        (long) line.number(JobRun.EVALUATIONS).orElse(0)),
-                lines.stream()
-                                .mapToDouble(line -> line.number(JobRun.SECONDS).orElse(0))
-                                .sum()
-                        / 60,
-                target.columns().stream()
-                        .map(name -> ArmResult.column(lines, name))
-                        .toList());
-    }
-
-    private RunFolder folder(JobRecipe recipe, @Nullable String run) {
-        return new RunFolder(storage.qualified(run == null ? "runs/" + recipe.name() : run));
-    }
-
-    private JobRecipe stored(RunFolder folder) {
         RecipeText text = RecipeText.of(folder, storage);
         return recipes.stored(text.name(), text.text());
     }
 
-    private void requireSame(JobRecipe recipe, RunFolder folder) {
-        if (!stored(folder).equals(recipe)) {
-            throw RunException.input(
-                    "Cannot resume %s: its recipe differs from the one given (pass the same recipe, or choose"
-                            + " another --run)",
-                    Storage.shown(folder.root()));
-        }
+    @Override
+    public boolean matches(JobRecipe recipe, RunFolder folder) {
+        return stored(folder, List.of()).equals(recipe);
     }
 
-    private void train(JobRecipe recipe, RunFolder folder, Duration grace, BiFunction<Storage, Path, Lease> leases) {
-        String again = Shell.waggle("train", "--resume", Storage.shown(folder.root()));
+    @Override
+    public String name(JobRecipe recipe) {
+        return recipe.name();
+    }
+
+    @Override
+    public String stopNotice(JobRecipe recipe, String command) {
+        return "Resume with: " + command;
+    }
+
+    @Override
+    public StopSignal stopSignal(JavaSparkContext context) {
         // It cancels no Spark job: only a finished step can be saved.
-        StopSignal stop = new StopSignal(() -> {});
-        try (StopNotice notice = new StopNotice("Resume with: " + again);
-                JavaSparkContext context = spark.open(recipe.name());
-                Lease lease = leases.apply(storage, folder.lease())) {
-            Termination.during(stop, grace, () -> run(context, recipe, folder, stop, lease));
-            notice.finished();
+        return new StopSignal(() -> {});
+    }
+
+    @Override
+    public String run(JavaSparkContext context, JobRecipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
+        new JobRun(context, recipe, folder, console(), stop).run(lease);
+        return "";
+    }
+
+    @Override
+    public void check(RecipeText text, PartOptions parts, CheckOptions options) {
+        JobRecipe recipe = read(text, parts.forJob(overrides));
+        JobRun.validate(recipe, spark.conf());
+        System.out.print(RecipeSecrets.redact(text.name(), recipes.write(recipe)));
+    }
+
+    @Override
+    public Requirements requirements(RecipeText text, LazySpark cluster) {
+        return new Requirements(read(text, overrides), Optional.empty());
+    }
+
+    @Override
+    public Function<JavaSparkContext, ArmRunner> arms(ComparisonInput input, ArmRuns.Target target, LazySpark cluster) {
+        BiFunction<Arm, Long, JobRecipe> recipe = (arm, seed) -> read(input.recipe(arm), input.overrides(arm, seed));
+        input.validate(arm -> {
+            JobRun.validate(recipe.apply(arm, input.file().seeds().get(0)), spark.conf());
+            return Optional.empty();
+        });
+        return context -> (arm, seed) -> target.run(
+                arm, seed, console(), JobRun.EVALUATIONS, folder -> runArm(context, recipe.apply(arm, seed), folder));
+    }
+
+    private List<MetricsLine> runArm(JavaSparkContext context, JobRecipe recipe, RunFolder folder) {
+        try (Lease lease = Lease.acquire(storage, folder.lease())) {
+            if (storage.exists(folder.recipe())) {
+                RunLifecycle.requireSame(this, recipe, folder);
+            } else {
+                JobRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
+            }
+            return new JobRun(context, recipe, folder, console(), StopSignal.never()).run(lease);
         }
     }
 
-    private List<MetricsLine> run(
-            JavaSparkContext context, JobRecipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
-        if (storage.exists(folder.recipe())) {
-            requireSame(recipe, folder);
-        } else {
-            new ClusterResources(context).prepare(recipe);
-            RunFolder.create(storage, folder.root());
-            new StoredPaths(storage, folder).store(recipe);
-            storage.replace(folder.recipe(), recipes.write(recipe).getBytes(StandardCharsets.UTF_8));
+    private JobRecipe read(RecipeText text, List<String> changes) {
+        return recipes.read(text.name(), text.text(), changes);
+    }
+
+    private static RunConsole console() {
+        return new RunConsole(System.out, Surface.detected());
+    }
+
+    /** A job's defaults do not depend on the machine, so parsing has already resolved them. */
+    private final class JobRequest implements Request<JobRecipe> {
+        private final JobRecipe parsed;
+
+        JobRequest(JobRecipe parsed) {
+            this.parsed = parsed;
         }
-        return new JobRun(context, recipe, folder, new RunConsole(System.out, Surface.detected()), stop).run(lease);
+
+        @Override
+        public String name() {
+            return parsed.name();
+        }
+
+        @Override
+        public boolean takesFreeFolder() {
+            return false;
+        }
+
+        @Override
+        public JobRecipe resolve(LazySpark cluster) {
+            return parsed;
+        }
+
+        @Override
+        public JobRecipe resolveToResume(LazySpark cluster, RunFolder folder) {
+            return parsed;
+        }
+
+        @Override
+        public void validate() {
+            JobRun.validate(parsed, spark.conf());
+        }
+
+        @Override
+        public void create(JavaSparkContext context, JobRecipe recipe, RunFolder folder) {
+            JobRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
+        }
     }
 }

@@ -108,8 +108,8 @@ public final class ScheduledCommand implements Callable<Integer> {
     }
 
     private static SeriesResult next(JavaSparkContext context, Series runs, SeriesFolder folder) {
-        try (Lease held = TrainCommand.inherited(new Storage(context.hadoopConfiguration()), folder.lease())) {
-            return runs.next(Instant.now(), held, TrainCommand::inherited);
+        try (Lease held = RunLifecycle.awaitLease(new Storage(context.hadoopConfiguration()), folder.lease())) {
+            return runs.next(Instant.now(), held, RunLifecycle::awaitLease);
         }
     }
 }

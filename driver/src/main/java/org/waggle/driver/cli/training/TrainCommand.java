@@ -1,35 +1,17 @@
 package org.waggle.driver.cli.training;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.FormerDefaults;
-import org.waggle.common.recipe.RawRecipe;
-import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.RecipeReader;
-import org.waggle.common.recipe.StateReplicas;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;
 import org.waggle.driver.cli.option.SparkOptions;
-import org.waggle.driver.progress.ProgressDisplay.Surface;
-import org.waggle.driver.progress.RunConsole;
-import org.waggle.driver.progress.Shell;
-import org.waggle.driver.resolve.LazySpark;
-import org.waggle.driver.resolve.RunResolutionContext;
-import org.waggle.driver.run.LengthChange;
-import org.waggle.driver.run.TrainingRun;
-import org.waggle.driver.stage.StopSignal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -101,9 +83,9 @@ public final class TrainCommand implements Callable<Integer> {
         String folder = resume;
         boolean isNew = file != null || parts.areGiven();
         if (isNew && (folder == null || folder.equals(AUTO))) {
-            begin(file, folder != null);
+            start(file);
         } else if (!isNew && folder != null && !folder.equals(AUTO)) {
-            goOn(folder);
+            resume(folder);
         } else {
             throw RunException.input(
                     "Invalid command: train takes a RECIPE, or --model, --data and --reward, or --resume RUN"
@@ -112,100 +94,16 @@ public final class TrainCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void begin(@Nullable String file, boolean goesOn) {
-        RunResolutionContext around = spark.surroundings();
-        Storage storage = around.storage();
-        RecipeText text = parts.recipe(file, storage);
-        if (text.isJob()) {
-            beginJob(text, goesOn);
-            return;
-        }
-        List<String> overrides = parts.with(recipes.overrides(), storage);
-        RawRecipe given = RecipeOptions.given(text, overrides, around);
-        try (LazySpark cluster = spark.lazily(given.name())) {
-            begin(cluster, text, overrides, given, goesOn);
-        }
-    }
-
-    private void begin(LazySpark cluster, RecipeText text, List<String> overrides, RawRecipe given, boolean goesOn) {
-        RunResolutionContext around = spark.surroundings(cluster);
-        Storage storage = around.storage();
-        RunFolder wanted = new RunFolder(storage.qualified(run == null ? "runs/" + given.name() : run));
-        if (!goesOn) {
-            Recipe read = RecipeOptions.tried(text, overrides, around);
-            RunFolder folder = run == null && !given.isNamed() ? wanted.free(storage) : wanted;
-            RunFolder.refuseTaken(storage, folder.root());
-            train(cluster, read, context -> prepared(context, read, folder, given), folder, Lease::acquire);
-            return;
-        }
-        // An unchanged recipe resumes on any machine with the defaults resolved at its first start.
-        Recipe read = wanted.isOf(storage, first -> StateReplicas.equalOtherwise(first, given.text()))
-                        || isStoredRecipe(wanted, given, around)
-                ? recipes.stored(storage, wanted.recipe(), StateReplicas.overrides(given))
-                : resuming(storage, wanted, RecipeOptions.tried(text, overrides, around));
-        // Also checked before Spark starts, so that a different recipe fails fast.
-        requireSame(storage, wanted, read);
-        train(
-                cluster,
-                read,
-                context -> {
-                    requireSame(storage, wanted, read);
-                    return storage.exists(wanted.recipe()) ? wanted : prepared(context, read, wanted, given);
-                },
-                wanted,
-                TrainCommand::inherited);
-    }
-
-    private Recipe resuming(Storage storage, RunFolder folder, Recipe given) {
-        return storage.exists(folder.recipe())
-                ? FormerDefaults.resuming(
-                        given,
-                        recipes.stored(storage, folder.recipe()),
-                        RecipeText.of(folder, storage).text(),
-                        System.err::println)
-                : given;
-    }
-
-    private void beginJob(RecipeText text, boolean goesOn) {
-        JobLauncher jobs = new JobLauncher(spark);
-        if (goesOn) {
-            jobs.startOrResume(text, parts.forJob(recipes.overrides()), run, grace);
+    private void start(@Nullable String file) {
+        RecipeText text = parts.recipe(file, spark.storage());
+        if (resume == null) {
+            lifecycle(text).start(text, parts, run);
         } else {
-            jobs.start(text, parts.forJob(recipes.overrides()), run, grace);
+            lifecycle(text).startOrResume(text, parts, run);
         }
     }
 
-    /** A run's own recipe.yaml lacks the keys of later releases, which must not get today's defaults. */
-    private static boolean isStoredRecipe(RunFolder folder, RawRecipe given, RunResolutionContext around) {
-        if (!around.storage().exists(folder.recipe())) {
-            return false;
-        }
-        String stored = new String(around.storage().read(folder.recipe()), StandardCharsets.UTF_8);
-        RawRecipe own = RecipeOptions.given(new RecipeText(folder.recipe().toString(), stored), List.of(), around);
-        return StateReplicas.equalOtherwise(own.text(), given.text());
-    }
-
-    private RunFolder prepared(JavaSparkContext context, Recipe read, RunFolder folder, RawRecipe given) {
-        RunFolder made = TrainingRun.prepare(context, read, folder.root(), recipes.write(read));
-        new Storage(context.hadoopConfiguration())
-                .replace(made.given(), given.text().getBytes(StandardCharsets.UTF_8));
-        return made;
-    }
-
-    /** Rejects a folder that holds a different recipe's run, whose results would be mistaken for this one's. */
-    private void requireSame(Storage storage, RunFolder folder, Recipe read) {
-        if (storage.exists(folder.recipe())
-                && !StateReplicas.equalOtherwise(
-                        recipes.write(recipes.stored(storage, folder.recipe()).connectedLike(read)),
-                        recipes.write(read))) {
-            throw RunException.input(
-                    "Cannot resume %s: its recipe differs from the one given (pass the same recipe, or"
-                            + " choose another --run)",
-                    Storage.shown(folder.root()));
-        }
-    }
-
-    private void goOn(String root) {
+    private void resume(String root) {
         List<String> changes = Stream.concat(recipes.overrides().stream(), parts.settings().stream())
                 .toList();
         if (run != null || !changes.stream().allMatch(RecipeReader::appliesOnResume)) {
@@ -213,66 +111,11 @@ public final class TrainCommand implements Callable<Integer> {
                     "Invalid command: --resume uses the run's stored recipe (omit --run, --set, --seed and settings other than --steps and --num-train-epochs)");
         }
         Storage storage = spark.storage();
-        RunFolder opened = RunFolder.open(storage, storage.qualified(root));
-        if (RecipeText.of(opened, storage).isJob()) {
-            new JobLauncher(spark).resume(opened, changes, grace);
-            return;
-        }
-        Recipe read = recipes.resumed(storage, opened.recipe(), changes);
-        try (LazySpark cluster = spark.lazily(read.name())) {
-            train(
-                    cluster,
-                    read,
-                    any -> {
-                        new LengthChange(storage, opened, RecipeOptions.components()).store(read);
-                        return opened;
-                    },
-                    opened,
-                    Lease::acquire);
-        }
+        RunFolder folder = RunFolder.open(storage, storage.qualified(root));
+        lifecycle(RecipeText.of(folder, storage)).resume(folder, changes);
     }
 
-    /** Acquires the write lease of a run folder. */
-    @FunctionalInterface
-    private interface LeaseTaking {
-        Lease take(Storage storage, org.apache.hadoop.fs.Path folder);
-    }
-
-    static Lease inherited(Storage storage, org.apache.hadoop.fs.Path folder) {
-        return Lease.inherit(storage, folder, reason -> System.out.println("waiting: " + reason), TrainCommand::pause);
-    }
-
-    private static void pause(Duration duration) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RunException(FailureKind.INTERNAL, "Interrupted while waiting for another driver", e);
-        }
-    }
-
-    /** Runs training. The folder is created only after Spark starts, so a failed start leaves no run behind. */
-    private void train(
-            LazySpark cluster,
-            Recipe read,
-            Function<JavaSparkContext, RunFolder> made,
-            RunFolder folder,
-            LeaseTaking lease) {
-        String again = Shell.waggle("train", "--resume", Storage.shown(folder.root()));
-        try (StopNotice notice = new StopNotice("Checkpoints are saved %s. Resume with: %s"
-                        .formatted(read.checkpoints().every().phrase(), again));
-                JavaSparkContext context = cluster.context()) {
-            StopSignal stop = StopSignal.of(context);
-            RunConsole screen = new RunConsole(System.out, Surface.detected());
-            String summary = Termination.during(stop, grace, () -> {
-                try (Lease held = lease.take(new Storage(context.hadoopConfiguration()), folder.lease())) {
-                    return new TrainingRun(context, read, made.apply(context), screen, stop)
-                            .run(held)
-                            .summary();
-                }
-            });
-            notice.finished();
-            System.out.print(summary);
-        }
+    private RunLifecycle<?> lifecycle(RecipeText text) {
+        return new RunLifecycle<>(Launcher.of(List.of(text), recipes, spark), spark, grace);
     }
 }

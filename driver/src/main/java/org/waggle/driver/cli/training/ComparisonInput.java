@@ -1,0 +1,77 @@
+package org.waggle.driver.cli.training;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.waggle.common.recipe.DeferredRecipeError;
+import org.waggle.common.recipe.RecipeReader;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.compare.Arm;
+import org.waggle.driver.compare.ArmsFile;
+
+/** The arms file of {@code waggle compare}, and the recipe and overrides of each arm. */
+final class ComparisonInput {
+    private final Path path;
+    private final List<String> overrides;
+    private final String text;
+    private final ArmsFile file;
+
+    /** Reads an arms file. The overrides apply to all arms. */
+    ComparisonInput(Path path, List<String> overrides) {
+        this.path = path;
+        this.overrides = overrides;
+        this.text = RecipeOptions.text(path);
+        this.file = read(any -> Optional.empty());
+    }
+
+    String text() {
+        return text;
+    }
+
+    ArmsFile file() {
+        return file;
+    }
+
+    /** Returns the arms' recipes, without the missing files that {@link #validate} reports. */
+    List<RecipeText> existingRecipes() {
+        return file.arms().stream()
+                .filter(arm -> Files.isRegularFile(path(arm)))
+                .map(this::recipe)
+                .toList();
+    }
+
+    RecipeText recipe(Arm arm) {
+        return new RecipeText(path(arm).toString(), RecipeOptions.text(path(arm)));
+    }
+
+    List<String> overrides(Arm arm, long seed) {
+        List<String> all = new ArrayList<>(arm.set());
+        all.addAll(overrides);
+        all.add("seed=" + seed);
+        return all;
+    }
+
+    /** Rejects the first arm whose recipe is missing or fails the check, with the line in the arms file. */
+    void validate(Function<Arm, Optional<DeferredRecipeError>> check) {
+        read(parsed -> parsed.arms().stream()
+                .map(arm -> Files.isRegularFile(path(arm))
+                        ? check.apply(arm)
+                        : Optional.of(new DeferredRecipeError(
+                                "arms.%s.recipe".formatted(arm.name()),
+                                "Cannot read recipe %s: there is no such file".formatted(path(arm)))))
+                .flatMap(Optional::stream)
+                .findFirst());
+    }
+
+    private ArmsFile read(Function<ArmsFile, Optional<DeferredRecipeError>> check) {
+        return new RecipeReader(RecipeOptions.components()).read(ArmsFile.class, path.toString(), text, check);
+    }
+
+    private Path path(Arm arm) {
+        return path.resolveSibling(arm.recipe());
+    }
+}

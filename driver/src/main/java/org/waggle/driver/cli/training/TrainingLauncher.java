@@ -1,0 +1,161 @@
+package org.waggle.driver.cli.training;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.waggle.common.checkpoint.Lease;
+import org.waggle.common.checkpoint.RunFolder;
+import org.waggle.common.recipe.FormerDefaults;
+import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.StateReplicas;
+import org.waggle.common.storage.Storage;
+import org.waggle.driver.cli.option.RecipeOptions;
+import org.waggle.driver.cli.option.RecipeText;
+import org.waggle.driver.cli.option.SparkOptions;
+import org.waggle.driver.compare.ArmRunner;
+import org.waggle.driver.memory.RunMemory;
+import org.waggle.driver.progress.ProgressDisplay.Surface;
+import org.waggle.driver.progress.RunConsole;
+import org.waggle.driver.resolve.LazySpark;
+import org.waggle.driver.run.ArmRuns;
+import org.waggle.driver.run.LengthChange;
+import org.waggle.driver.run.TrainingRun;
+import org.waggle.driver.stage.StopSignal;
+
+/** Launches recipes that train models. */
+final class TrainingLauncher implements Launcher<Recipe> {
+    private final RecipeOptions recipes;
+    private final SparkOptions spark;
+    private final Storage storage;
+
+    TrainingLauncher(RecipeOptions recipes, SparkOptions spark) {
+        this.recipes = recipes;
+        this.spark = spark;
+        this.storage = spark.storage();
+    }
+
+    @Override
+    public Request<Recipe> request(RecipeText text, PartOptions parts) {
+        return new TrainingRequest(text, parts.with(recipes.overrides(), storage));
+    }
+
+    @Override
+    public Recipe stored(RunFolder folder, List<String> changes) {
+        return recipes.resumed(storage, folder.recipe(), changes);
+    }
+
+    @Override
+    public void storeChanges(Recipe recipe, RunFolder folder) {
+        new LengthChange(storage, folder, RecipeOptions.components()).store(recipe);
+    }
+
+    @Override
+    public boolean matches(Recipe recipe, RunFolder folder) {
+        return StateReplicas.equalOtherwise(
+                recipes.write(recipes.stored(storage, folder.recipe()).connectedLike(recipe)), recipes.write(recipe));
+    }
+
+    @Override
+    public String name(Recipe recipe) {
+        return recipe.name();
+    }
+
+    @Override
+    public String stopNotice(Recipe recipe, String command) {
+        return "Checkpoints are saved %s. Resume with: %s"
+                .formatted(recipe.checkpoints().every().phrase(), command);
+    }
+
+    @Override
+    public StopSignal stopSignal(JavaSparkContext context) {
+        return StopSignal.of(context);
+    }
+
+    @Override
+    public String run(JavaSparkContext context, Recipe recipe, RunFolder folder, StopSignal stop, Lease lease) {
+        return new TrainingRun(context, recipe, folder, console(), stop)
+                .run(lease)
+                .summary();
+    }
+
+    @Override
+    public void check(RecipeText text, PartOptions parts, CheckOptions options) {
+        new TrainingCheck(recipes, spark, options).run(text, parts.with(recipes.overrides(), storage));
+    }
+
+    @Override
+    public Requirements requirements(RecipeText text, LazySpark cluster) {
+        Recipe recipe = RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster));
+        return new Requirements(recipe, Optional.of(RunMemory.of(recipe, storage)));
+    }
+
+    @Override
+    public Function<JavaSparkContext, ArmRunner> arms(ComparisonInput input, ArmRuns.Target target, LazySpark cluster) {
+        ArmRecipes arms = new ArmRecipes(recipes, spark.surroundings(cluster), new Path(target.root(), "recipes"));
+        input.validate(arm -> arms.add(input, arm));
+        return context -> {
+            arms.keep();
+            return new ArmRuns(context, target, arms, recipes.writer(), console());
+        };
+    }
+
+    private static RunConsole console() {
+        return new RunConsole(System.out, Surface.detected());
+    }
+
+    private final class TrainingRequest implements Request<Recipe> {
+        private final RecipeText text;
+        private final List<String> overrides;
+        private final RawRecipe given;
+
+        TrainingRequest(RecipeText text, List<String> overrides) {
+            this.text = text;
+            this.overrides = overrides;
+            this.given = RecipeOptions.given(text, overrides, spark.surroundings());
+        }
+
+        @Override
+        public String name() {
+            return given.name();
+        }
+
+        @Override
+        public boolean takesFreeFolder() {
+            return !given.isNamed();
+        }
+
+        @Override
+        public Recipe resolve(LazySpark cluster) {
+            return RecipeOptions.tried(text, overrides, spark.surroundings(cluster));
+        }
+
+        @Override
+        public Recipe resolveToResume(LazySpark cluster, RunFolder folder) {
+            RecipeText stored = RecipeText.of(folder, storage);
+            // An unchanged recipe resumes on any machine with the defaults resolved at its first start. So does a run's
+            // own recipe.yaml: it lacks the keys of later releases, which must not get today's defaults.
+            if (folder.isOf(storage, this::isGiven)
+                    || isGiven(RecipeOptions.given(stored, List.of(), spark.surroundings())
+                            .text())) {
+                return recipes.stored(storage, folder.recipe(), StateReplicas.overrides(given));
+            }
+            return FormerDefaults.resuming(
+                    resolve(cluster), recipes.stored(storage, folder.recipe()), stored.text(), System.err::println);
+        }
+
+        private boolean isGiven(String yaml) {
+            return StateReplicas.equalOtherwise(yaml, given.text());
+        }
+
+        @Override
+        public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
+            TrainingRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
+            new Storage(context.hadoopConfiguration())
+                    .replace(folder.given(), given.text().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}
