@@ -41,7 +41,7 @@ public final class Components {
             return copy.equals(list) ? list : copy;
         }
         if (root instanceof Record record) {
-            List<Object> values = new ArrayList<>(RecipeWriter.settings(record).values());
+            List<Object> values = new ArrayList<>(Records.values(record).values());
             List<?> replaced = (List<?>) replace(values, type, replacement);
             return replaced.equals(values) ? record : Records.with(record, replaced);
         }

@@ -76,7 +76,7 @@ public record NodeRecipe(
     }
 
     /** The same node with another task. */
-    NodeRecipe with(Task other) {
+    NodeRecipe withTask(Task other) {
         return new NodeRecipe(model, seed, other, rewards, optimizers, frozenIn, drawsFrom);
     }
 }

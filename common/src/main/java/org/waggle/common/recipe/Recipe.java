@@ -189,26 +189,26 @@ public record Recipe(
     }
 
     /** Returns a copy with another task, which also replaces the old one in the nodes that used it. */
-    public Recipe with(Task other) {
+    public Recipe withTask(Task other) {
         Map<String, NodeRecipe> changed = new TreeMap<>(nodes);
-        changed.replaceAll((key, node) -> node.task().equals(task) ? node.with(other) : node);
-        return with(other, changed);
+        changed.replaceAll((key, node) -> node.task().equals(task) ? node.withTask(other) : node);
+        return withTaskAndNodes(other, changed);
     }
 
     /** The recipe as a phase sees it: with its own task and rewards, if it has any. */
     public Recipe of(PhaseRecipe phase) {
-        Recipe judged = phase.rewards().isEmpty() ? this : with(phase.rewards());
-        return phase.hasOwnTask() ? judged.with(phase.task()) : judged;
+        Recipe judged = phase.rewards().isEmpty() ? this : withRewards(phase.rewards());
+        return phase.hasOwnTask() ? judged.withTask(phase.task()) : judged;
     }
 
     /** The same recipe with another task for a node. */
-    public Recipe with(String node, Task other) {
+    public Recipe withNodeTask(String node, Task other) {
         Map<String, NodeRecipe> changed = new TreeMap<>(nodes);
-        changed.computeIfPresent(node, (key, before) -> before.with(other));
-        return with(task, changed);
+        changed.computeIfPresent(node, (key, before) -> before.withTask(other));
+        return withTaskAndNodes(task, changed);
     }
 
-    private Recipe with(Task otherTask, Map<String, NodeRecipe> otherNodes) {
+    private Recipe withTaskAndNodes(Task otherTask, Map<String, NodeRecipe> otherNodes) {
         return new Recipe(
                 name,
                 seed,
@@ -250,7 +250,7 @@ public record Recipe(
             if (to == phases.size()
                     || !phases.get(to).model().equals(phases.get(from).model())
                     || (phases.get(to).judgesItself(this) && isSaved.test(step))) {
-                parts.add(with(name, phases.subList(from, to)));
+                parts.add(withPhases(name, phases.subList(from, to)));
                 from = to;
             }
         }
@@ -260,18 +260,18 @@ public record Recipe(
     }
 
     private Recipe measuringWriters() {
-        return phases.get(0).objective().trainsWriter() ? this : with(rewards, Map.of());
+        return phases.get(0).objective().trainsWriter() ? this : withRewardsAndEvaluators(rewards, Map.of());
     }
 
     /** Returns a copy with other rewards, without the evaluators that need a missing channel. */
-    public Recipe with(Map<String, Reward> others) {
+    public Recipe withRewards(Map<String, Reward> others) {
         Map<String, Evaluator> enough = new TreeMap<>(evaluators);
         enough.values()
                 .removeIf(evaluator -> !evaluator.objection(others.keySet()).isEmpty());
-        return with(others, enough);
+        return withRewardsAndEvaluators(others, enough);
     }
 
-    private Recipe with(Map<String, Reward> otherRewards, Map<String, Evaluator> fewer) {
+    private Recipe withRewardsAndEvaluators(Map<String, Reward> otherRewards, Map<String, Evaluator> fewer) {
         boolean isMeasured = evaluators.keySet().stream()
                 .noneMatch(evaluator ->
                         !fewer.containsKey(evaluator) && checkpoints.best().startsWith(evaluator + "/"));
@@ -298,7 +298,7 @@ public record Recipe(
     /**
      * Returns a copy with only the given phases and their node settings. Disables the exchange if none of them samples.
      */
-    public Recipe with(String otherName, List<PhaseRecipe> some) {
+    public Recipe withPhases(String otherName, List<PhaseRecipe> some) {
         Set<String> names = some.stream().map(PhaseRecipe::name).collect(Collectors.toSet());
         Map<String, NodeRecipe> fewer = new TreeMap<>(nodes);
         fewer.replaceAll((key, node) -> node.only(names));
@@ -353,13 +353,14 @@ public record Recipe(
     }
 
     /** The same recipe with another seed and another model in place of the one that the last phase trains. */
-    public Recipe with(long otherSeed, ModelRecipe model) {
+    public Recipe withSeedAndModel(long otherSeed, ModelRecipe model) {
         Map<String, ModelRecipe> others = new TreeMap<>(models);
         others.put(trainedLast(), model);
-        return with(otherSeed, others, rollouts);
+        return withSeedModelsAndRollouts(otherSeed, others, rollouts);
     }
 
-    private Recipe with(long otherSeed, Map<String, ModelRecipe> others, RolloutsRecipe otherRollouts) {
+    private Recipe withSeedModelsAndRollouts(
+            long otherSeed, Map<String, ModelRecipe> others, RolloutsRecipe otherRollouts) {
         return new Recipe(
                 name,
                 otherSeed,
@@ -392,6 +393,6 @@ public record Recipe(
 
     /** Returns this recipe with another's connection to inference servers; see {@link RolloutsRecipe#connectedLike}. */
     public Recipe connectedLike(Recipe other) {
-        return with(seed, models, rollouts.connectedLike(other.rollouts));
+        return withSeedModelsAndRollouts(seed, models, rollouts.connectedLike(other.rollouts));
     }
 }

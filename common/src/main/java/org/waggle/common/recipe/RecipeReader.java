@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Records;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.OneLine;
@@ -127,7 +128,7 @@ public final class RecipeReader {
     public Recipe resumed(String source, String yamlText, List<String> overrides) {
         Recipe changed = read(source, yamlText, overrides);
         List<String> free = overrides.stream()
-                .filter(override -> StateReplicas.isSetBy(override) || setsLength(override))
+                .filter(override -> ReplicasOverride.matches(override) || setsLength(override))
                 .toList();
         Recipe resumed = read(source, yamlText, free).connectedLike(changed);
         if (!overrides.stream().allMatch(RecipeReader::appliesOnResume)
@@ -141,7 +142,7 @@ public final class RecipeReader {
 
     /** Returns whether an override sets a phase's length, the state replicas or a key below {@code rollouts}. */
     public static boolean appliesOnResume(String override) {
-        return override.startsWith("rollouts.") || StateReplicas.isSetBy(override) || setsLength(override);
+        return override.startsWith("rollouts.") || ReplicasOverride.matches(override) || setsLength(override);
     }
 
     private static boolean setsLength(String override) {
@@ -245,8 +246,7 @@ public final class RecipeReader {
     public Sampler sampler(String source, String yamlText, SamplingSettings settings) {
         YamlNode root = complete(Sampler.class, parsed(source, yamlText));
         if (YamlPath.child(root, "settings").orElse(null) instanceof YamlNode.Mapping own) {
-            YamlNode given =
-                    parsed(source, Json.tree(RecipeWriter.settings(settings)).toString());
+            YamlNode given = parsed(source, Json.tree(Records.values(settings)).toString());
             own.values()
                     .replaceAll((key, value) -> value.place().equals("default of " + key)
                             ? YamlPath.child(given, key).orElseThrow()

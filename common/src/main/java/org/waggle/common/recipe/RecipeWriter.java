@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.waggle.common.data.Records;
 import org.waggle.common.spi.ComponentRegistry;
 
 /**
@@ -33,11 +32,6 @@ public final class RecipeWriter {
     /** The recipe as YAML. */
     public String write(Recipe recipe) {
         return YamlText.of(value(Recipe.class, recipe));
-    }
-
-    /** Returns the values of a component by their recipe keys, in order. */
-    public static Map<String, Object> settings(Record component) {
-        return Records.values(component);
     }
 
     /**

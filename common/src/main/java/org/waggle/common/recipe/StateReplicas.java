@@ -1,6 +1,5 @@
 package org.waggle.common.recipe;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,9 +10,9 @@ public final class StateReplicas {
     /** The value that lets the driver choose while it trains. */
     public static final String AUTO = "auto";
 
-    private static final String KEY = "state-replicas";
-    private static final String OVERRIDE = "engine." + KEY + "=";
-    private static final String SOURCE = "recipe";
+    /** The key under {@code engine}. */
+    public static final String KEY = "state-replicas";
+
     private static final Pattern VALUE = Pattern.compile("auto|\\+?([12])(?:\\.0*)?(?:[eE][-+]?0+)?");
     private static final Pattern LINE = Pattern.compile("(?m)^(engine:\\n(?:  .*\\n)*?)  " + KEY + ": .*\\n");
     private static final Pattern EMPTY_ENGINE = Pattern.compile("(?m)^engine:(?: \\{})?\\n(?! )");
@@ -30,19 +29,6 @@ public final class StateReplicas {
     /** Returns the most replicas that a run with this value can hold. */
     public static int max(String value) {
         return value.equals("1") ? 1 : 2;
-    }
-
-    /** Returns whether a {@code path=value} override sets it. */
-    static boolean isSetBy(String override) {
-        return override.startsWith(OVERRIDE);
-    }
-
-    /** Returns the override that gives a stored recipe the value of a given one; none if that omits the key. */
-    public static List<String> overrides(RawRecipe given) {
-        return YamlPath.child(RecipeReader.parsed(SOURCE, given.text()), "engine")
-                .flatMap(engine -> YamlPath.child(engine, KEY))
-                .map(value -> List.of(OVERRIDE + value.shown()))
-                .orElse(List.of());
     }
 
     /** Compares two recipes, as {@link RecipeWriter} or {@link RawRecipe} formats them, in everything else. */

@@ -25,8 +25,8 @@ class StateReplicasTest {
 
     @Test
     void aRecipeWithoutTheKeyKeepsTheStoredValue() {
-        assertThat(StateReplicas.overrides(given("seed: 1"))).isEmpty();
-        assertThat(StateReplicas.overrides(given("engine: {state-replicas: 1}")))
+        assertThat(ReplicasOverride.of(given("seed: 1"))).isEmpty();
+        assertThat(ReplicasOverride.of(given("engine: {state-replicas: 1}")))
                 .containsExactly("engine.state-replicas=1");
     }
 

@@ -107,7 +107,7 @@ public final class DataCheck implements AutoCloseable {
         Recipe bound = tables.bind(recipe);
         Task unvalidated = Datasets.opened(
                 spark.context(), recipe.task(), null, RequiredColumns.NONE, spark.folder("references"), line -> {});
-        new ReferenceCheck(tables).lines(bound.with(unvalidated)).forEach(log);
+        new ReferenceCheck(tables).lines(bound.withTask(unvalidated)).forEach(log);
         return bound;
     }
 

@@ -43,7 +43,7 @@ public final class Datasets {
         if (!(DerivedTask.source(recipe.task()) instanceof RowTask)) {
             return recipe;
         }
-        Recipe opened = recipe.with(opened(spark, recipe.task(), model, RequiredColumns.of(recipe), folder, told));
+        Recipe opened = recipe.withTask(opened(spark, recipe.task(), model, RequiredColumns.of(recipe), folder, told));
         if (!opened.contradictions().isEmpty()) {
             throw new RunException(FailureKind.INPUT, String.join("\n", opened.contradictions()));
         }
@@ -105,9 +105,9 @@ public final class Datasets {
         if (!phase.signals().contains(TrainingSignal.DEMONSTRATIONS)) {
             return recipe;
         }
-        Recipe filtered = recipe.with(forPhase(recipe.task(), phase));
+        Recipe filtered = recipe.withTask(forPhase(recipe.task(), phase));
         for (String node : recipe.nodes().keySet()) {
-            filtered = filtered.with(node, forPhase(recipe.node(node).task(), phase));
+            filtered = filtered.withNodeTask(node, forPhase(recipe.node(node).task(), phase));
         }
         return filtered;
     }

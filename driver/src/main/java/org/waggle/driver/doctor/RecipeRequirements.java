@@ -15,8 +15,8 @@ import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonComponent;
 import org.waggle.executor.reward.external.PythonImports;
-import org.waggle.executor.reward.external.PythonProgram;
 import org.waggle.executor.reward.external.PythonReward;
+import org.waggle.executor.reward.external.WorkerProgram;
 
 /** What a recipe of phases or of a job needs on executors: files, native libraries and Python packages. */
 record RecipeRequirements(JavaSparkContext spark, Record recipe) {
@@ -57,13 +57,13 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     }
 
     private static Probe imports(PythonReward reward) {
-        return place -> Probe.attempt(PYTHON, place, () -> PythonImports.check(reward));
+        return place -> Probe.attempt(PYTHON, place, reward::checkImports);
     }
 
     private Probe storedImports(PythonComponent component) {
         PythonCode code = PythonCode.read(component.file());
-        PythonProgram program =
-                new PythonProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
+        WorkerProgram program =
+                new WorkerProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
         return place -> Probe.attempt(PYTHON, place, () -> PythonImports.check(component, program));
     }
 }

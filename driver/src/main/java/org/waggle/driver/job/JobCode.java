@@ -10,6 +10,7 @@ import org.waggle.driver.stage.RunCode;
 import org.waggle.executor.reward.external.AdaptedPython;
 import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonProgram;
+import org.waggle.executor.reward.external.WorkerProgram;
 
 /**
  * A job whose Python parts are bound to their code, which travels with the tasks. Closing it stops this JVM's workers.
@@ -22,12 +23,13 @@ record JobCode(String run, Job job) implements AutoCloseable {
         String run = UUID.randomUUID().toString();
         return new JobCode(run, (Job) Components.replace(job, AdaptedPython.class, part -> {
             PythonCode own = Objects.requireNonNull(code.get(part.file()), part.file());
-            return part.bind(new PythonProgram(run, part.file(), RunCode.interpreter(part, spark), () -> own));
+            return part.bind(new PythonProgram(
+                    new WorkerProgram(run, part.file(), RunCode.interpreter(part, spark), () -> own)));
         }));
     }
 
     @Override
     public void close() {
-        PythonProgram.stopAll(run);
+        WorkerProgram.stopAll(run);
     }
 }

@@ -109,7 +109,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
 
     /** Returns the models of one part of the run: those that it trains, and those that score in it. */
     RunMemory.Loaded loaded(Recipe part) {
-        Recipe scoring = recipe.with(recipe.name(), part.phases());
+        Recipe scoring = recipe.withPhases(recipe.name(), part.phases());
         double others = new ComponentModels(scoring)
                 .others().stream()
                         .mapToDouble(model -> (double) ComponentModels.inspect(model, storage))

@@ -51,7 +51,7 @@ public record PhaseTasks(
     public RunContext of(PhaseRecipe phase) {
         RunContext judged = phase.rewards().isEmpty()
                 ? context
-                : context.with(judges.apply(context.recipe().with(rewards(phase))));
+                : context.with(judges.apply(context.recipe().withRewards(rewards(phase))));
         if (!phase.hasOwnTask()) {
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
@@ -134,7 +134,7 @@ public record PhaseTasks(
 
     /** Returns a phase's opened task, or throws a {@link RunException} if the phase cannot train on it. */
     public static Task validated(Recipe recipe, PhaseRecipe phase, Task opened) {
-        List<String> contradictions = phase.contradictions(recipe.of(phase).with(opened));
+        List<String> contradictions = phase.contradictions(recipe.of(phase).withTask(opened));
         if (!contradictions.isEmpty()) {
             throw new RunException(FailureKind.INPUT, String.join("\n", contradictions));
         }

@@ -24,7 +24,7 @@ import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.RunFolders;
 import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonEnvironment;
-import org.waggle.executor.reward.external.PythonProgram;
+import org.waggle.executor.reward.external.WorkerProgram;
 
 /**
  * An environment that the user names for use outside a training run.
@@ -108,7 +108,7 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
         Object bound = Components.replace(
                 withTables,
                 PythonEnvironment.class,
-                python -> python.bind(PythonProgram.of(python, code(python.file()))));
+                python -> python.bind(WorkerProgram.of(python, code(python.file()))));
         return EpisodeRunner.of(recipe, (Environment) bound);
     }
 

@@ -31,7 +31,7 @@ final class RunData {
             ModelSpec node = model.spec();
             Task own = opened.node(node.name()).task();
             if (DerivedTask.source(own) instanceof RowTask) {
-                opened = opened.with(
+                opened = opened.withNodeTask(
                         node.name(),
                         Datasets.opened(spark, own, node, RequiredColumns.of(recipe), folder.data(node.name()), told));
             }

@@ -61,8 +61,9 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
                     recipe.models().get(model) instanceof ModelRecipe.Copy copy && !model.equals(previous)
                             ? copy.model()
                             : model);
-            Recipe goingOn =
-                    before == null ? own : own.with(own.seed(), own.trained().asTrained(before));
+            Recipe goingOn = before == null
+                    ? own
+                    : own.withSeedAndModel(own.seed(), own.trained().asTrained(before));
             if (own.phases().get(0).judgesItself(own) && goingOn.trained() instanceof Pretrained start) {
                 folders.put(model, start.path());
             }
@@ -81,7 +82,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
 
     /** Returns this part's models as they were before any part of the run trained them, [nodes]. */
     List<Model> initialModels(Recipe run, Storage storage) {
-        return Models.ofNodes(run.with(run.name(), recipe.phases()), storage);
+        return Models.ofNodes(run.withPhases(run.name(), recipe.phases()), storage);
     }
 
     /** Returns {@code other}, a recipe with the same models, with its rewards pointing to the models' folders. */
@@ -131,7 +132,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
                         name, untrained.iterator().next(), own.phases().get(0).name());
             }
         });
-        return rewards.equals(own.rewards()) ? own : own.with(rewards);
+        return rewards.equals(own.rewards()) ? own : own.withRewards(rewards);
     }
 
     /** Replaces a reward's model names with folders. Adds recipe models without a folder yet to {@code untrained}. */

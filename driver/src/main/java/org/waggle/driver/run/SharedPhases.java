@@ -55,7 +55,7 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
         List<PhaseRecipe> phases = recipe.phases().subList(0, count);
         boolean hasSamples =
                 phases.stream().anyMatch(phase -> phase.failedReward().isPresent());
-        return recipe.with(hasSamples ? recipe.name() : NAME, phases);
+        return recipe.withPhases(hasSamples ? recipe.name() : NAME, phases);
     }
 
     /**

@@ -81,6 +81,6 @@ record NextRun(JavaSparkContext spark, Recipe recipe, RecipeTexts texts, SeriesH
                                         outcome.promoted(name).model())
                                 .toString()))
                 .orElse(recipe.trained());
-        return recipe.with(recipe.seed() + history.next() - 1, model);
+        return recipe.withSeedAndModel(recipe.seed() + history.next() - 1, model);
     }
 }

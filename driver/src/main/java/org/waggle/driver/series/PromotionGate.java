@@ -76,7 +76,8 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
             RunFolder best = history.folder().run(promoted.get().run());
             return score(model(best, promoted.get().step()), run, step);
         }
-        return value(Evaluation.ofBeginning(spark, recipe.with(recipe.seed(), series.trained()), run, step));
+        return value(
+                Evaluation.ofBeginning(spark, recipe.withSeedAndModel(recipe.seed(), series.trained()), run, step));
     }
 
     private double score(Model model, RunFolder run, int step) {

@@ -19,9 +19,9 @@ import org.waggle.driver.plan.Step;
 import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonComponent;
 import org.waggle.executor.reward.external.PythonEnvironment;
-import org.waggle.executor.reward.external.PythonProgram;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
+import org.waggle.executor.reward.external.WorkerProgram;
 
 /** Broadcasts a run's Python code, and binds its rewards and environment to that code and to the current step. */
 public final class RunCode implements AutoCloseable {
@@ -71,9 +71,9 @@ public final class RunCode implements AutoCloseable {
         return bound;
     }
 
-    private PythonProgram program(PythonComponent component) {
+    private WorkerProgram program(PythonComponent component) {
         Broadcast<byte[]> archive = Objects.requireNonNull(archives.get(component.file()), component.file());
-        return new PythonProgram(
+        return new WorkerProgram(
                 run, component.file(), interpreter(component, conf), () -> new PythonCode(archive.value()));
     }
 
@@ -86,7 +86,7 @@ public final class RunCode implements AutoCloseable {
 
     @Override
     public void close() {
-        PythonProgram.stopAll(run);
+        WorkerProgram.stopAll(run);
         archives.values().forEach(Broadcast::destroy);
     }
 }

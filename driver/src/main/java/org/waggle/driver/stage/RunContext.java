@@ -89,7 +89,7 @@ public record RunContext(
 
     /** Returns this context with another task, such as a phase's own. */
     public RunContext with(Task task) {
-        return with(recipe.with(task));
+        return with(recipe.withTask(task));
     }
 
     /** Returns the recipe's engine settings. */

@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
-import org.waggle.common.recipe.RecipeWriter;
+import org.waggle.common.data.Records;
 import org.waggle.common.storage.Storage;
 
 /**
@@ -66,7 +66,7 @@ public record RecordTable(Storage storage, Path root) {
     }
 
     private static Consumer<RowConsumer> writer(MessageType schema, Record row) {
-        List<Object> values = List.copyOf(RecipeWriter.settings(row).values());
+        List<Object> values = List.copyOf(Records.values(row).values());
         return out -> out.row(() -> {
             for (int column = 0; column < values.size(); column++) {
                 write(out, schema.getFieldName(column), values.get(column));

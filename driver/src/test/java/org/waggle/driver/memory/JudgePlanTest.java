@@ -106,7 +106,7 @@ class JudgePlanTest {
     void anyDeclaredModelCountsForMemoryAndKeepsTheGpu(@TempDir Path folder) throws IOException {
         Files.write(folder.resolve("model.onnx"), new byte[4096]);
         Recipe recipe =
-                plan("finished").recipe().with(Map.<String, Reward>of("near", new Embedding(folder.toString())));
+                plan("finished").recipe().withRewards(Map.<String, Reward>of("near", new Embedding(folder.toString())));
         SparkConf conf = new SparkConf(false).setMaster("yarn").set("spark.executor.resource.gpu.amount", "1");
 
         assertThat(addedGpuBytes(recipe)).isEqualTo(4096);

@@ -97,7 +97,7 @@ final class Adapter {
                     .tensor(transposed)
                     .tensor(wholes)
                     .real(scale)
-                    .integer(FlatVector.number(weights.precision()));
+                    .integer(Tensors.dtypeCode(weights.precision()));
             TorchRuntime.instance().script().run(threads, "adapt", arguments);
         }
     }

@@ -11,11 +11,6 @@ import java.util.List;
  * that slot alone.
  */
 final class AppendPass {
-    /**
-     * Maximum number of tokens in a span. It bounds attention's masks and scores, and is a multiple of delta.py's chunk
-     * size.
-     */
-    static final int SPAN_TOKENS = 128;
 
     private final List<Span> spans = new ArrayList<>();
     private int tokens;
@@ -29,7 +24,9 @@ final class AppendPass {
     record Span(int row, int offset, int[] tokens) {
         private Span piece(int from) {
             return new Span(
-                    row, offset + from, Arrays.copyOfRange(tokens, from, Math.min(tokens.length, from + SPAN_TOKENS)));
+                    row,
+                    offset + from,
+                    Arrays.copyOfRange(tokens, from, Math.min(tokens.length, from + PrefillLimits.SPAN_TOKENS)));
         }
     }
 
@@ -43,7 +40,7 @@ final class AppendPass {
     static List<AppendPass> of(List<Span> spans, int limit) {
         List<AppendPass> passes = new ArrayList<>();
         for (Span span : spans) {
-            for (int from = 0; from < span.tokens().length; from += SPAN_TOKENS) {
+            for (int from = 0; from < span.tokens().length; from += PrefillLimits.SPAN_TOKENS) {
                 Span piece = span.piece(from);
                 if (passes.isEmpty() || passes.get(passes.size() - 1).tokens + piece.tokens().length > limit) {
                     passes.add(new AppendPass());
@@ -54,13 +51,8 @@ final class AppendPass {
         return passes;
     }
 
-    /** Returns a bound on the padded tokens of a pass, or of a recurrent layer's padded span, in a session. */
-    static long mostTokens(int slots, int maxLength) {
-        return Math.min(ComputedPrompts.CHUNK_TOKENS, (long) slots * maxLength + SPAN_TOKENS);
-    }
-
     /** Feeds the tokens to a cache that has room for them. */
-    void run(TorchPolicy policy, IValue weights, SlotCache cache) {
+    void run(GeneratingPolicy policy, IValue weights, SlotCache cache) {
         int padded = Padding.prompt(tokens);
         int[] ids = new int[padded];
         int[] positions = new int[padded];

@@ -23,7 +23,7 @@ import org.waggle.executor.tokenizer.Tokenizer;
  * change the rounding of its logits, and after {@link #isolate} not even that. Not thread-safe.
  */
 final class CachedDecoding implements DecodingSession {
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final IValue weights;
     private final Tokenizer tokenizer;
     private final DecodingForm form;
@@ -35,7 +35,7 @@ final class CachedDecoding implements DecodingSession {
     private final int fewRows;
     private boolean isIsolated;
 
-    private CachedDecoding(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+    private CachedDecoding(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         int rows = Padding.rows(slots);
         this.policy = policy;
         this.weights = policy.decodingModel().acquire();
@@ -56,12 +56,15 @@ final class CachedDecoding implements DecodingSession {
      * @param slots number of sequences decoded at once, at least 1
      * @param maxLength maximum tokens of prompt plus completion, at most the policy's context length
      */
-    static CachedDecoding open(TorchPolicy policy, Tokenizer tokenizer, int slots, int maxLength) {
+    static CachedDecoding open(GeneratingPolicy policy, Tokenizer tokenizer, int slots, int maxLength) {
         return open(policy, tokenizer, policy.decoding().form(), slots, maxLength);
     }
 
-    /** Like {@link #open(TorchPolicy, Tokenizer, int, int)}, but with a given decoding form instead of the fastest. */
-    static CachedDecoding open(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+    /**
+     * Like {@link #open(GeneratingPolicy, Tokenizer, int, int)}, but with a given decoding form instead of the fastest.
+     */
+    static CachedDecoding open(
+            GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
         if (!policy.shape().hasLmHead()) {
             throw RunException.input("Cannot generate with the model: it is a classifier with no LM head");
         }
@@ -132,7 +135,7 @@ final class CachedDecoding implements DecodingSession {
             table.extend(slots[i], tokens[i].length);
         }
         cache.reserve(table.longest());
-        AppendPass.of(spans, isIsolated ? fewRows : ComputedPrompts.CHUNK_TOKENS)
+        AppendPass.of(spans, isIsolated ? fewRows : PrefillLimits.CHUNK_TOKENS)
                 .forEach(pass -> pass.run(policy, weights, cache));
     }
 

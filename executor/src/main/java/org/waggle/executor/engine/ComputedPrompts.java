@@ -17,10 +17,8 @@ import org.waggle.common.spi.DecodingSession;
  * them.
  */
 final class ComputedPrompts implements DecodingSession.Prefix {
-    /** Target number of tokens per forward pass, here and in an {@link AppendPass}. */
-    static final int CHUNK_TOKENS = 2048;
 
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final IValue weights;
     private final List<int[]> prompts;
     private final PtNDManager manager;
@@ -37,29 +35,19 @@ final class ComputedPrompts implements DecodingSession.Prefix {
     private record Part(int from, int to, int rows, int length) {}
 
     /** If {@code isolated}, each prompt gets its own forward pass, whose shapes depend on no other prompt. */
-    ComputedPrompts(TorchPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
+    ComputedPrompts(GeneratingPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
         prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
         this.policy = policy;
         this.weights = weights;
         this.prompts = prompts.stream().map(int[]::clone).toList();
         this.manager = policy.scope();
         int longest = prompts.stream().mapToInt(prompt -> prompt.length).max().orElse(1);
-        int size = isolated ? 1 : rowsPerPart(Padding.prompt(longest));
+        int size = isolated ? 1 : PrefillLimits.rowsPerPart(Padding.prompt(longest));
         for (int from = 0; from < prompts.size(); from += size) {
             int count = Math.min(size, prompts.size() - from);
             int length = Padding.prompt(isolated ? length(from) : longest);
             parts.add(new Part(from, from + count, isolated ? 1 : Padding.prompts(count, length), length));
         }
-    }
-
-    static int rowsPerPart(int paddedLength) {
-        return Padding.rows(CHUNK_TOKENS / paddedLength);
-    }
-
-    /** Returns a bound on the padded tokens of a part, for prompts up to a length. */
-    static long mostTokens(int slots, int promptTokens) {
-        long padded = Padding.prompt(promptTokens);
-        return Math.min(Padding.rows(slots) * padded, Math.max(CHUNK_TOKENS, padded) + (Padding.rows(1) - 1) * padded);
     }
 
     int length(int row) {

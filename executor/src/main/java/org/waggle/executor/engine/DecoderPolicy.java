@@ -6,7 +6,9 @@ import ai.djl.pytorch.engine.PtNDManager;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
 /** A policy on the tuned path: a Llama-like decoder with the hand-written backward pass of api.py. */
-final class DecoderPolicy extends TorchPolicy {
+final class DecoderPolicy extends GeneratingPolicy {
+    static final WeightConvention WEIGHTS = new WeightConvention((group, first) -> group.toString(), true);
+
     private final DecoderShape shape;
     private final NDList parameters;
     private final PtNDArray frequencies;
@@ -26,7 +28,7 @@ final class DecoderPolicy extends TorchPolicy {
 
     /** See {@link ModelShape#open}. */
     static DecoderPolicy open(DecoderShape shape, ComputeSettings settings, WeightSource source) {
-        return open(shape, PolicyTensors.flat(shape, settings, source));
+        return open(shape, PolicyTensors.flat(shape, WEIGHTS, settings, source));
     }
 
     static DecoderPolicy open(DecoderShape shape, PolicyTensors tensors) {
@@ -44,23 +46,23 @@ final class DecoderPolicy extends TorchPolicy {
     }
 
     @Override
-    DecodingPath decoding() {
+    protected DecodingPath decoding() {
         return new TunedDecoding(this);
     }
 
     @Override
-    TorchScript script() {
+    protected TorchScript script() {
         return TorchRuntime.instance().script();
     }
 
     @Override
-    NDList tokens(TokenBatch batch, PtNDManager scope) {
+    protected NDList tokens(TokenBatch batch, PtNDManager scope) {
         requireKnown(batch.tokens());
         return packed(scope, batch.plan(), batch.sizes(), batch.selection());
     }
 
     @Override
-    TorchArguments model(TorchArguments arguments) {
+    protected TorchArguments model(TorchArguments arguments) {
         return arguments
                 .list(tensors().weights())
                 .dictionary(tensors().extras())
@@ -69,22 +71,22 @@ final class DecoderPolicy extends TorchPolicy {
     }
 
     @Override
-    NDList parameters() {
+    protected NDList parameters() {
         return parameters;
     }
 
     @Override
-    NDList constants() {
+    protected NDList constants() {
         return new NDList(frequencies, numbers);
     }
 
     @Override
-    PtNDArray reals(PtNDManager scope, double temperature) {
+    protected PtNDArray reals(PtNDManager scope, double temperature) {
         return Tensors.doubles(scope, shape.normEpsilon(), temperature, adapterScale());
     }
 
     @Override
-    Backward backward(FlatVector gradient, PtNDManager owner) {
+    protected Backward backward(FlatVector gradient, PtNDManager owner) {
         Adapter adapter = adapter();
         if (adapter != null) {
             return new Backward("adapter_backward_pass", adapter.forGradient(gradient, layout(), owner));

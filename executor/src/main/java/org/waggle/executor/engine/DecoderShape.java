@@ -173,7 +173,7 @@ public record DecoderShape(
 
     @Override
     public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
-        return DecoderPolicy.open(this, PolicyTensors.frozen(this, settings, source, forLora));
+        return DecoderPolicy.open(this, PolicyTensors.frozen(this, DecoderPolicy.WEIGHTS, settings, source, forLora));
     }
 
     private DecoderShape with(boolean lmHead, int outputs, boolean biased) {

@@ -24,7 +24,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
 
     /** Returns the total tokens per second of all lanes, decoding concurrently. */
     public double speed(Policy model, Tokenizer tokenizer, LaneTimer timer) {
-        TorchPolicy policy = TorchPolicy.of(model);
+        GeneratingPolicy policy = GeneratingPolicy.of(model);
         List<Lane> lanes = new ArrayList<>();
         try {
             for (int lane = 0; lane < timer.lanes(); lane++) {
@@ -45,7 +45,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
     /**
      * Returns the largest difference in next-token entropy, in nats, between two decoding forms fed the same tokens.
      */
-    double difference(TorchPolicy policy, Tokenizer tokenizer, DecodingForm one, DecodingForm other) {
+    double difference(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm one, DecodingForm other) {
         try (Lane first = lane(policy, tokenizer, one);
                 Lane second = lane(policy, tokenizer, other)) {
             int[] slots = seated(first);
@@ -65,7 +65,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
 
     /** Returns the largest entropy difference, in nats, with and without CUDA graphs; empty if the policy uses none. */
     public OptionalDouble difference(Policy model, Tokenizer tokenizer) {
-        TorchPolicy policy = TorchPolicy.of(model);
+        GeneratingPolicy policy = GeneratingPolicy.of(model);
         return policy.decoding().form() == DecodingForm.RECORDED
                 ? OptionalDouble.of(difference(policy, tokenizer, DecodingForm.FIXED, DecodingForm.RECORDED))
                 : OptionalDouble.empty();
@@ -79,7 +79,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
         }
     }
 
-    private Lane lane(TorchPolicy policy, Tokenizer tokenizer, DecodingForm form) {
+    private Lane lane(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form) {
         List<int[]> prompts = IntStream.rangeClosed(0, (sequences - 1) / SHARERS)
                 .mapToObj(prompt -> prompt(prompt, policy.shape().asText().vocabulary()))
                 .toList();

@@ -13,10 +13,10 @@ import org.waggle.common.recipe.DecodingPrecision;
  */
 final class DecodingModel {
 
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final DecodingWeights model = new DecodingWeights(false);
 
-    DecodingModel(TorchPolicy policy) {
+    DecodingModel(GeneratingPolicy policy) {
         this.policy = policy;
     }
 
@@ -38,7 +38,7 @@ final class DecodingModel {
 
     private IValue withCopies() {
         PolicyTensors tensors = policy.tensors();
-        DecodingWeights shared = tensors.base().decoding(type());
+        DecodingWeights shared = tensors.decodingCopies(type());
         IValue copies = shared.acquire(() -> {
             Map<String, PtNDArray> plain = tensors.matrices(Role.LINEAR);
             plain.put("lm_head", tensors.lmHead());

@@ -6,7 +6,7 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.List;
 
 /** The calls into a policy's script that differ between the tuned and the general path. */
-sealed interface DecodingPath permits TunedDecoding, NetworkDecoding {
+interface DecodingPath {
     /** What {@link #step} returns if it captured no CUDA graph. */
     long NO_GRAPH = -1;
 

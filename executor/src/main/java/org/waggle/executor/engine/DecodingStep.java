@@ -20,7 +20,7 @@ final class DecodingStep implements AutoCloseable {
     private static final int FED = 5;
     private static final int DRAWN = 4;
 
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final IValue weights;
     private final SlotCache cache;
     private final PtNDManager manager;
@@ -50,7 +50,7 @@ final class DecodingStep implements AutoCloseable {
     private record Recording(long number, PtNDArray places) {}
 
     /** Creates the step of a session whose completions stop at the tokens in {@code ends}. */
-    DecodingStep(TorchPolicy policy, IValue weights, SlotCache cache, int[] ends) {
+    DecodingStep(GeneratingPolicy policy, IValue weights, SlotCache cache, int[] ends) {
         this.policy = policy;
         this.weights = weights;
         this.cache = cache;

@@ -10,12 +10,12 @@ import java.util.Arrays;
 public final class EngineBench {
     private static final long COPIED = 1 << 26;
 
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final LaneTimer timer;
 
     /** Measures a policy, which stays open, on the timer's lanes. */
     public EngineBench(Policy policy, LaneTimer timer) {
-        this.policy = TorchPolicy.of(policy);
+        this.policy = GeneratingPolicy.of(policy);
         this.timer = timer;
     }
 

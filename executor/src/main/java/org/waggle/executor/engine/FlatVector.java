@@ -55,19 +55,11 @@ final class FlatVector {
      */
     private PtNDArray vector(PtNDManager owner, Precision type, long length) {
         try (PtNDArray beside = (PtNDArray) owner.create(0f);
-                PtNDArray of = Tensors.longs(owner, new long[] {length, number(type)}, 2)) {
+                PtNDArray of = Tensors.longs(owner, new long[] {length, Tensors.dtypeCode(type)}, 2)) {
             return runtime.script()
                     .withGradients(threads, "vector", new NDList(beside, of), owner)
                     .get(0);
         }
-    }
-
-    /** Returns libtorch's integer code for a dtype. */
-    static int number(Precision precision) {
-        return switch (precision) {
-            case FLOAT32 -> 6;
-            case BFLOAT16 -> 15;
-        };
     }
 
     PtNDArray tensor() {
@@ -107,7 +99,7 @@ final class FlatVector {
             arguments
                     .tensor(piece(offset, values.length(), scope))
                     .tensor(values.tensor(scope))
-                    .integer(number(precision));
+                    .integer(Tensors.dtypeCode(precision));
             run("round_copy", arguments);
         }
         return values.length();

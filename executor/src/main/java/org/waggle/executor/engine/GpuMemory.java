@@ -121,7 +121,7 @@ public final class GpuMemory {
         long perToken = layers.inference() + 2 * stream() + INDICES;
         // A part of the prompts has its own cache, which is transposed once. Masked attention reads 128 queries at
         // once.
-        long prefill = ComputedPrompts.mostTokens(slots, promptTokens)
+        long prefill = PrefillLimits.maxPrefillTokens(slots, promptTokens)
                         * (perToken + attention(128) + 2 * cache.bytesPerToken())
                 + 2 * rows * cache.bytesPerSlot();
         // Sampling with top-p sorts the logits, which takes int64 indices and a workspace.
@@ -130,8 +130,8 @@ public final class GpuMemory {
         long layer = rows * Padding.cache(tokens + 1) * FLOAT * (layers.keyWidth() * 2 + 4L * layers.heads());
         long moved = Math.min(cache.cache(slots, tokens), TEMPORARY_VALUES * precision.bytes());
         // An append attends, and updates recurrent state, for one span at a time.
-        long append = AppendPass.mostTokens(slots, tokens) * perToken
-                + Padding.cache(tokens) * attention(AppendPass.SPAN_TOKENS)
+        long append = PrefillLimits.maxAppendTokens(slots, tokens) * perToken
+                + Padding.cache(tokens) * attention(PrefillLimits.SPAN_TOKENS)
                 + 4 * cache.bytesPerSlot();
         return Math.max(append, Math.max(prefill, step) + Math.max(layer, moved));
     }

@@ -31,7 +31,12 @@ final class Guidance {
 
     /** Returns each row's {@code top} most likely tokens, followed by its named ones. */
     static List<Candidates> candidates(
-            TorchPolicy policy, PtNDArray logits, int top, List<int[]> named, double temperature, PtNDManager scope) {
+            GeneratingPolicy policy,
+            PtNDArray logits,
+            int top,
+            List<int[]> named,
+            double temperature,
+            PtNDManager scope) {
         int rows = named.size();
         PtNDArray pairs = pairs(named, scope);
         PtNDArray best = Tensors.empty(scope, DataType.FLOAT32, 2, rows, top);

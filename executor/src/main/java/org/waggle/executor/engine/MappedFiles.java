@@ -23,9 +23,9 @@ final class MappedFiles {
     /** Libtorch's numbers of the types. */
     private static final Map<Dtype, Integer> NUMBERS = Map.of(
             Dtype.F32,
-            FlatVector.number(Precision.FLOAT32),
+            Tensors.dtypeCode(Precision.FLOAT32),
             Dtype.BF16,
-            FlatVector.number(Precision.BFLOAT16),
+            Tensors.dtypeCode(Precision.BFLOAT16),
             Dtype.F16,
             5);
 

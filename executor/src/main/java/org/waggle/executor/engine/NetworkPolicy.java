@@ -9,7 +9,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 
 /** A policy on the general path: network_api.py runs its architecture's script, and autograd derives the gradients. */
-final class NetworkPolicy extends TorchPolicy {
+final class NetworkPolicy extends GeneratingPolicy {
     private final NetworkShape shape;
     private final TorchScript script;
     private final Map<String, PtNDArray> namedWeights;
@@ -53,12 +53,12 @@ final class NetworkPolicy extends TorchPolicy {
     }
 
     @Override
-    DecodingPath decoding() {
+    protected DecodingPath decoding() {
         return new NetworkDecoding(this);
     }
 
     @Override
-    TorchScript script() {
+    protected TorchScript script() {
         return script;
     }
 
@@ -72,7 +72,7 @@ final class NetworkPolicy extends TorchPolicy {
     }
 
     @Override
-    NDList tokens(TokenBatch batch, PtNDManager scope) {
+    protected NDList tokens(TokenBatch batch, PtNDManager scope) {
         requireKnown(batch.tokens());
         if (batch.longest() > shape.maxPositions()) {
             throw RunException.input(
@@ -89,27 +89,27 @@ final class NetworkPolicy extends TorchPolicy {
     }
 
     @Override
-    TorchArguments model(TorchArguments arguments) {
+    protected TorchArguments model(TorchArguments arguments) {
         return network(arguments).tensor(frequencies);
     }
 
     @Override
-    NDList parameters() {
+    protected NDList parameters() {
         return parameters;
     }
 
     @Override
-    NDList constants() {
+    protected NDList constants() {
         return constants;
     }
 
     @Override
-    PtNDArray reals(PtNDManager scope, double temperature) {
+    protected PtNDArray reals(PtNDManager scope, double temperature) {
         return Tensors.doubles(scope, temperature, adapterScale());
     }
 
     @Override
-    Backward backward(FlatVector gradient, PtNDManager owner) {
+    protected Backward backward(FlatVector gradient, PtNDManager owner) {
         Adapter adapter = adapter();
         ParameterLayout layout = adapter == null ? layout() : adapter.layout().withoutPrefix();
         // Only an adapter's values are read, but DJL cannot pass an empty dictionary.

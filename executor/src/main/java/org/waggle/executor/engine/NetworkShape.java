@@ -143,12 +143,12 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
 
     @Override
     public Policy open(ComputeSettings settings, WeightSource source) {
-        return NetworkPolicy.open(this, PolicyTensors.flat(this, settings, source));
+        return NetworkPolicy.open(this, PolicyTensors.flat(this, convention(), settings, source));
     }
 
     @Override
     public Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
-        return NetworkPolicy.open(this, PolicyTensors.frozen(this, settings, source, forLora));
+        return NetworkPolicy.open(this, PolicyTensors.frozen(this, convention(), settings, source, forLora));
     }
 
     private List<Weight> decoderWeights() {
@@ -174,5 +174,10 @@ public record NetworkShape(Network network, boolean hasLmHead, int values, boole
         weights.add(new Weight(head.module() + ".weight", List.of(values, head.inputs()), Role.CLASSIFIER));
         weights.add(new Weight(head.module() + ".bias", List.of(values), Role.CLASSIFIER));
         return weights;
+    }
+
+    private WeightConvention convention() {
+        return new WeightConvention(
+                (group, first) -> network.nameInScript(first.name()).replaceFirst("\\.weight$", ""), false);
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.DecodingPrecision;
 import org.waggle.common.recipe.Offload;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 
@@ -19,6 +20,7 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 final class PolicyTensors implements AutoCloseable {
 
     private final TextShape shape;
+    private final WeightConvention convention;
     private final ParameterLayout layout;
     private final ComputeSettings settings;
     private final BaseWeights base;
@@ -27,8 +29,9 @@ final class PolicyTensors implements AutoCloseable {
     private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
     private @Nullable Adapter adapter;
 
-    private PolicyTensors(TextShape shape, ComputeSettings settings, BaseWeights base) {
+    private PolicyTensors(TextShape shape, WeightConvention convention, ComputeSettings settings, BaseWeights base) {
         this.shape = shape;
+        this.convention = convention;
         this.layout = shape.layout();
         this.settings = settings;
         this.base = base;
@@ -36,20 +39,26 @@ final class PolicyTensors implements AutoCloseable {
     }
 
     /** See {@link ModelShape#open}. */
-    static PolicyTensors flat(TextShape shape, ComputeSettings settings, WeightSource source) {
+    static PolicyTensors flat(
+            TextShape shape, WeightConvention convention, ComputeSettings settings, WeightSource source) {
         BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
-        return new PolicyTensors(shape, settings, base)
+        return new PolicyTensors(shape, convention, settings, base)
                 .filled(false, own -> base.weights().forEach(own::add));
     }
 
     /** See {@link ModelShape#openFrozen}. */
-    static PolicyTensors frozen(TextShape shape, ComputeSettings settings, FrozenSource source, boolean forLora) {
+    static PolicyTensors frozen(
+            TextShape shape,
+            WeightConvention convention,
+            ComputeSettings settings,
+            FrozenSource source,
+            boolean forLora) {
         ParameterLayout layout = shape.layout();
         List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
         List<List<Parameter>> head =
                 layout.groups().subList(body.size(), layout.groups().size());
-        BaseWeights base = BaseWeights.frozen(body, settings, source, shape instanceof DecoderShape);
-        return new PolicyTensors(shape, settings, base).filled(forLora, own -> {
+        BaseWeights base = BaseWeights.frozen(body, settings, source, convention.expandsMapped());
+        return new PolicyTensors(shape, convention, settings, base).filled(forLora, own -> {
             base.weights().forEach(own::add);
             if (!head.isEmpty()) {
                 head.stream()
@@ -61,7 +70,7 @@ final class PolicyTensors implements AutoCloseable {
 
     /** See {@link Policy#adapted}. */
     PolicyTensors adapted(Lora lora, WeightSource source) {
-        return new PolicyTensors(shape, settings, base.retain()).filled(true, own -> {
+        return new PolicyTensors(shape, convention, settings, base.retain()).filled(true, own -> {
             Adapter added = new Adapter(shape, lora, settings, own.manager);
             added.values().load(source);
             base.weights().subList(0, layout.valueHeadGroup()).forEach(own::add);
@@ -120,9 +129,7 @@ final class PolicyTensors implements AutoCloseable {
     }
 
     private String name(int group) {
-        return shape instanceof NetworkShape general
-                ? general.network().nameInScript(first(group).name()).replaceFirst("\\.weight$", "")
-                : Integer.toString(group);
+        return convention.key().apply(group, first(group));
     }
 
     private PtNDArray computeType() {
@@ -170,8 +177,14 @@ final class PolicyTensors implements AutoCloseable {
         return extras.containsKey("lora");
     }
 
-    BaseWeights base() {
-        return base;
+    /** Throws a {@code RunException} if a mapped weight file has changed. */
+    void requireUnchanged() {
+        base.requireUnchanged();
+    }
+
+    /** Returns the copies of the base's matrices for decoding, which the policies of that base share. */
+    DecodingWeights decodingCopies(DecodingPrecision type) {
+        return base.decoding(type);
     }
 
     @Nullable

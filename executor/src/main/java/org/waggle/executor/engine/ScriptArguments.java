@@ -95,8 +95,11 @@ public record ScriptArguments(TextShape shape, ComputeSettings settings) {
     public Map<String, Object> decoding(int slots, int promptTokens, int tokens) {
         int length = Padding.prompt(promptTokens);
         return Map.of(
-                "ids", List.of(Math.min(Padding.rows(slots), ComputedPrompts.rowsPerPart(length)), length),
-                "append", List.of(AppendPass.mostTokens(slots, tokens), Math.min(tokens, AppendPass.SPAN_TOKENS)),
+                "ids", List.of(Math.min(Padding.rows(slots), PrefillLimits.rowsPerPart(length)), length),
+                "append",
+                        List.of(
+                                PrefillLimits.maxAppendTokens(slots, tokens),
+                                Math.min(tokens, PrefillLimits.SPAN_TOKENS)),
                 "cache", List.of(Padding.rows(slots), Padding.cache(tokens)));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * take their shapes from the first prompts that are copied in.
  */
 final class SlotCache implements AutoCloseable {
-    private final TorchPolicy policy;
+    private final GeneratingPolicy policy;
     private final PtNDManager manager;
     private final DecodingForm form;
     private final int rows;
@@ -19,7 +19,7 @@ final class SlotCache implements AutoCloseable {
     private int capacity;
 
     /** Creates a cache for rows of at most {@code maxTokens} each. */
-    SlotCache(TorchPolicy policy, DecodingForm form, int rows, int maxTokens) {
+    SlotCache(GeneratingPolicy policy, DecodingForm form, int rows, int maxTokens) {
         this.policy = policy;
         this.manager = policy.scope();
         this.form = form;

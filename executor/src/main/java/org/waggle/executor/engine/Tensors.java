@@ -10,6 +10,7 @@ import ai.djl.pytorch.jni.JniUtils;
 import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.nio.LongBuffer;
+import org.waggle.common.data.Precision;
 
 /** Tensors in CPU memory whose content Java writes and reads in place, without a copy. */
 final class Tensors {
@@ -60,5 +61,13 @@ final class Tensors {
     /** Returns a view of the tensor's memory in native byte order, valid until the tensor is closed. */
     static ByteBuffer bytes(PtNDArray tensor) {
         return JniUtils.getByteBuffer(tensor, true);
+    }
+
+    /** Returns libtorch's integer code for a dtype. */
+    static int dtypeCode(Precision precision) {
+        return switch (precision) {
+            case FLOAT32 -> 6;
+            case BFLOAT16 -> 15;
+        };
     }
 }

@@ -4,7 +4,6 @@ import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.types.DataType;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
-import ai.djl.pytorch.jni.IValue;
 import java.nio.FloatBuffer;
 import java.util.List;
 import java.util.function.Function;
@@ -13,11 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.failure.RunException;
 
-/** The base class of the tuned and the general path, which holds the tensors and calls into a script. */
+/** A policy that holds its tensors, and scores and trains through a script. */
 abstract class TorchPolicy implements Policy {
     private final ComputeSettings settings;
     private final PolicyTensors tensors;
-    private final DecodingModel decodingModel = new DecodingModel(this);
 
     /**
      * How a backward pass is called.
@@ -32,14 +30,6 @@ abstract class TorchPolicy implements Policy {
         this.settings = tensors.settings();
     }
 
-    /** Narrows a policy for benchmarks of the engine's internals. */
-    static TorchPolicy of(Policy policy) {
-        if (policy instanceof TorchPolicy torch) {
-            return torch;
-        }
-        throw RunException.input("Cannot benchmark the model: it is not a decoder");
-    }
-
     /** Creates a policy that owns the tensors, which are closed if that fails. */
     static <P extends TorchPolicy> P open(PolicyTensors tensors, Function<PolicyTensors, P> create) {
         try {
@@ -51,28 +41,25 @@ abstract class TorchPolicy implements Policy {
     }
 
     /** Returns the script that scores and trains this policy. */
-    abstract TorchScript script();
-
-    /** Returns the calls that decode with this policy. */
-    abstract DecodingPath decoding();
+    protected abstract TorchScript script();
 
     /** Validates a batch, and returns the script's arguments for it. */
-    abstract NDList tokens(TokenBatch batch, PtNDManager scope);
+    protected abstract NDList tokens(TokenBatch batch, PtNDManager scope);
 
     /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
-    abstract NDList parameters();
+    protected abstract NDList parameters();
 
     /** Returns the model's other arguments, named in the same way. */
-    abstract NDList constants();
+    protected abstract NDList constants();
 
     /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */
-    abstract TorchArguments model(TorchArguments arguments);
+    protected abstract TorchArguments model(TorchArguments arguments);
 
     /** Returns the script's argument {@code reals}. */
-    abstract PtNDArray reals(PtNDManager scope, double temperature);
+    protected abstract PtNDArray reals(PtNDManager scope, double temperature);
 
     /** Prepares backward passes that add to a gradient of {@link #trained} values. */
-    abstract Backward backward(FlatVector gradient, PtNDManager owner);
+    protected abstract Backward backward(FlatVector gradient, PtNDManager owner);
 
     @Override
     public abstract TextShape shape();
@@ -84,7 +71,7 @@ abstract class TorchPolicy implements Policy {
 
     @Override
     public TokenScores score(TokenBatch batch, double temperature) {
-        tensors.base().requireUnchanged();
+        tensors.requireUnchanged();
         try (PtNDManager scope = scope();
                 TorchArguments arguments = new TorchArguments()) {
             PtNDArray out = scores(scope, batch);
@@ -113,18 +100,8 @@ abstract class TorchPolicy implements Policy {
     }
 
     @Override
-    public <S> S session(SessionSpec<S> spec) {
-        tensors.base().requireUnchanged();
-        if (spec instanceof DecodingSpec text) {
-            return spec.type().cast(CachedDecoding.open(this, text.tokenizer(), text.slots(), text.maxLength()));
-        }
-        throw new IllegalArgumentException("Invalid session type: %s (must be DecodingSession)"
-                .formatted(spec.type().getSimpleName()));
-    }
-
-    @Override
     public GradientAccumulator accumulator() {
-        tensors.base().requireUnchanged();
+        tensors.requireUnchanged();
         return new TorchGradient(this);
     }
 
@@ -140,10 +117,6 @@ abstract class TorchPolicy implements Policy {
 
     PolicyTensors tensors() {
         return tensors;
-    }
-
-    DecodingModel decodingModel() {
-        return decodingModel;
     }
 
     double adapterScale() {
@@ -181,21 +154,6 @@ abstract class TorchPolicy implements Policy {
 
     void run(String method, TorchArguments arguments) {
         script().run(settings.threads(), method, arguments);
-    }
-
-    /** Calls a method of api.py on the decoding threads. */
-    void decode(String method, TorchArguments arguments) {
-        TorchRuntime.instance().script().run(settings.decodingThreads(), method, arguments);
-    }
-
-    /** As {@link #decode}; the caller closes the result. */
-    IValue decodedValue(String method, TorchArguments arguments) {
-        return TorchRuntime.instance().script().value(settings.decodingThreads(), method, arguments);
-    }
-
-    /** As {@link #decode}; the returned tensors belong to the owner. */
-    List<PtNDArray> decoded(String method, TorchArguments arguments, PtNDManager owner) {
-        return TorchRuntime.instance().script().tensors(settings.decodingThreads(), method, arguments, owner);
     }
 
     List<PtNDArray> withGradients(String method, NDList inputs, PtNDManager scope) {

@@ -53,7 +53,7 @@ final class TorchRuntime {
         this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
         this.records = !absent.contains(RECORDING);
         this.multipliesBfloat16 =
-                !absent.contains(ONE_DNN) && succeeds("multiplies", FlatVector.number(Precision.BFLOAT16));
+                !absent.contains(ONE_DNN) && succeeds("multiplies", Tensors.dtypeCode(Precision.BFLOAT16));
         this.packsFloat16 = succeeds("packs_float16", 16);
     }
 

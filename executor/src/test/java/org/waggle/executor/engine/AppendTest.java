@@ -60,7 +60,7 @@ class AppendTest {
     @ParameterizedTest
     @MethodSource("models")
     void turnsMatchScoringAndHaveTheSameBitsInAnySchedule(TextShape shape, DecodingForm form) {
-        try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
+        try (GeneratingPolicy policy = open(shape, Precision.FLOAT32)) {
             assertMatchesScoring(policy, invariantPlays(policy, form, MIXED), 2e-5f);
         }
     }
@@ -68,7 +68,7 @@ class AppendTest {
     @ParameterizedTest
     @MethodSource("models")
     void bfloat16StaysCloseToFloat32(TextShape shape, DecodingForm form) {
-        try (TorchPolicy policy = open(shape, Precision.BFLOAT16)) {
+        try (GeneratingPolicy policy = open(shape, Precision.BFLOAT16)) {
             assertMatchesScoring(policy, play(policy, form, 4, 0, new int[][] {{5, 20, 3}, {9, 2}}), 0.15f);
         }
     }
@@ -90,7 +90,7 @@ class AppendTest {
         int[][] lengths = {{20, 250, 9}, {100, 20, 30}, {200, 400, 9}, {150, 5, 40}, {330, 9, 30}, {5, 9}, {270, 7}};
         WeightSource weights =
                 TestPolicies.source(Networks.values(shape.layout().parameters()));
-        try (TorchPolicy policy = TorchPolicy.of(shape.open(ComputeSettings.cpu(2, 512), weights))) {
+        try (GeneratingPolicy policy = GeneratingPolicy.of(shape.open(ComputeSettings.cpu(2, 512), weights))) {
             assertMatchesScoring(policy, invariantPlays(policy, DecodingForm.GROWING, lengths), 2e-5f);
         }
     }
@@ -99,7 +99,7 @@ class AppendTest {
     @ParameterizedTest
     @MethodSource("wide")
     void aWideModelHasTheSameBitsAloneAndInManySlots(TextShape shape) {
-        try (TorchPolicy policy = open(shape, Precision.FLOAT32)) {
+        try (GeneratingPolicy policy = open(shape, Precision.FLOAT32)) {
             List<Float> alone = lastOfManySlots(policy, 1);
             assertThat(lastOfManySlots(policy, 128)).isEqualTo(alone);
         }
@@ -126,7 +126,7 @@ class AppendTest {
                 .mapToObj(slot ->
                         IntStream.range(0, 190).map(i -> (slot + i * i) % 37).toArray())
                 .toArray(int[][]::new);
-        try (TorchPolicy policy = open(Networks.qwen35(""), Precision.FLOAT32);
+        try (GeneratingPolicy policy = open(Networks.qwen35(""), Precision.FLOAT32);
                 DecodingSession together = seated(policy, 12, 200);
                 DecodingSession singly = seated(policy, 12, 200)) {
             together.append(slots, tokens);
@@ -140,7 +140,7 @@ class AppendTest {
         // 15 spans of 100 tokens fit with the first 512 of the 5,000; the other 4,488 take three passes.
         List<AppendPass.Span> spans = new ArrayList<>(Collections.nCopies(15, new AppendPass.Span(0, 1, new int[100])));
         spans.add(new AppendPass.Span(1, 1, new int[5000]));
-        assertThat(AppendPass.of(spans, ComputedPrompts.CHUNK_TOKENS)).hasSize(4);
+        assertThat(AppendPass.of(spans, PrefillLimits.CHUNK_TOKENS)).hasSize(4);
     }
 
     @Test
@@ -161,7 +161,7 @@ class AppendTest {
 
     @Test
     void anInvalidAppendChangesNoSlot() {
-        try (TorchPolicy policy = open(TestPolicies.EVERYTHING, Precision.FLOAT32);
+        try (GeneratingPolicy policy = open(TestPolicies.EVERYTHING, Precision.FLOAT32);
                 DecodingSession session = seated(policy, 2, 8);
                 DecodingSession untouched = seated(policy, 2, 8);
                 DecodingSession empty = policy.session(new DecodingSpec(TOKENIZER, 1, 8))) {
@@ -181,7 +181,7 @@ class AppendTest {
 
     @Test
     void aSlotCanBeFilledToTheLastLearnedPosition() {
-        try (TorchPolicy policy = open(Networks.gpt2("'n_positions': 21,"), Precision.FLOAT32);
+        try (GeneratingPolicy policy = open(Networks.gpt2("'n_positions': 21,"), Precision.FLOAT32);
                 DecodingSession session = seated(policy, 1, 21)) {
             session.append(new int[] {0}, new int[][] {new int[17]});
             TokenBatch whole = TokenBatch.of(List.of(Arrays.copyOf(new int[] {3, 1, 4}, 21)), new int[] {20});
@@ -190,8 +190,8 @@ class AppendTest {
         }
     }
 
-    private static TorchPolicy open(TextShape shape, Precision precision) {
-        return TorchPolicy.of(NetworkDecodingTest.open(shape, precision));
+    private static GeneratingPolicy open(TextShape shape, Precision precision) {
+        return GeneratingPolicy.of(NetworkDecodingTest.open(shape, precision));
     }
 
     private static DecodingSession seated(Policy policy, int slots, int maxLength) {
@@ -228,7 +228,7 @@ class AppendTest {
     }
 
     /** Plays the sequences one at a time, then requires the same bits among reused slots and among moving ones. */
-    private static List<Play> invariantPlays(TorchPolicy policy, DecodingForm form, int[][] lengths) {
+    private static List<Play> invariantPlays(GeneratingPolicy policy, DecodingForm form, int[][] lengths) {
         List<Play> alone = play(policy, form, 1, 0, lengths);
         for (int slots : new int[] {5, 19}) {
             List<Play> together = play(policy, form, slots, slots, lengths);
@@ -241,7 +241,7 @@ class AppendTest {
         return alone;
     }
 
-    private static List<Play> play(TorchPolicy policy, DecodingForm form, int slots, int seed, int[][] lengths) {
+    private static List<Play> play(GeneratingPolicy policy, DecodingForm form, int slots, int seed, int[][] lengths) {
         List<Play> plays = Arrays.stream(lengths).map(Play::new).toList();
         int maxLength = Math.min(640, policy.shape().asText().maxPositions());
         try (CachedDecoding session = CachedDecoding.open(policy, TOKENIZER, form, slots, maxLength)) {

@@ -21,12 +21,12 @@ final class CudaBranches extends TorchPolicy {
 
     /** Shares the weights of a policy, and closes it in the end. */
     CudaBranches(Policy policy) {
-        super(of(policy).tensors());
-        this.policy = of(policy);
+        super(((TorchPolicy) policy).tensors());
+        this.policy = (TorchPolicy) policy;
     }
 
     @Override
-    TorchScript script() {
+    protected TorchScript script() {
         return SCRIPTS.computeIfAbsent(policy.script(), original -> {
             Map<String, String> files = new HashMap<>(
                     shape() instanceof NetworkShape general
@@ -56,37 +56,37 @@ final class CudaBranches extends TorchPolicy {
     }
 
     @Override
-    DecodingPath decoding() {
-        return policy.decoding();
+    public <S> S session(SessionSpec<S> spec) {
+        return policy.session(spec);
     }
 
     @Override
-    NDList tokens(TokenBatch batch, PtNDManager scope) {
+    protected NDList tokens(TokenBatch batch, PtNDManager scope) {
         return policy.tokens(batch, scope);
     }
 
     @Override
-    NDList parameters() {
+    protected NDList parameters() {
         return policy.parameters();
     }
 
     @Override
-    NDList constants() {
+    protected NDList constants() {
         return policy.constants();
     }
 
     @Override
-    TorchArguments model(TorchArguments arguments) {
+    protected TorchArguments model(TorchArguments arguments) {
         return policy.model(arguments);
     }
 
     @Override
-    PtNDArray reals(PtNDManager scope, double temperature) {
+    protected PtNDArray reals(PtNDManager scope, double temperature) {
         return policy.reals(scope, temperature);
     }
 
     @Override
-    Backward backward(FlatVector gradient, PtNDManager owner) {
+    protected Backward backward(FlatVector gradient, PtNDManager owner) {
         return policy.backward(gradient, owner);
     }
 }

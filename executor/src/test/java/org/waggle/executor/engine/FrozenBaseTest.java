@@ -264,7 +264,7 @@ class FrozenBaseTest {
             TokenScores scores = gradient.add(BATCH, 1, any -> new TokenDerivatives(slopes, slopes));
             return new float[][] {
                 scores.logp(),
-                TestPolicies.floats(gradient.slice(0, TorchPolicy.of(policy).trained())),
+                TestPolicies.floats(gradient.slice(0, ((TorchPolicy) policy).trained())),
                 decoded(policy, 1)
             };
         }

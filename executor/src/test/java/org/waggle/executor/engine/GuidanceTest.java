@@ -35,7 +35,7 @@ class GuidanceTest {
     @ParameterizedTest
     @MethodSource(MODELS)
     void forkedAndPeekedSlotsMatchScoringTheirWholeSequence(TextShape shape, DecodingForm form) {
-        try (TorchPolicy policy = TorchPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32));
+        try (GeneratingPolicy policy = GeneratingPolicy.of(NetworkDecodingTest.open(shape, Precision.FLOAT32));
                 DecodingSession session = seated(policy, form)) {
             session.step(BOTH, new float[2], SETTINGS, List.of(Bias.allowing(7), Bias.allowing(8)));
             // An exchange, and a copy into an empty slot, while the last tokens are still to be fed.
@@ -128,7 +128,7 @@ class GuidanceTest {
         }
     }
 
-    private static DecodingSession seated(TorchPolicy policy, DecodingForm form) {
+    private static DecodingSession seated(GeneratingPolicy policy, DecodingForm form) {
         DecodingSession session = CachedDecoding.open(policy, TOKENIZER, form, 6, 20);
         try (DecodingSession.Prefix prefix = session.prefill(PROMPTS)) {
             session.seat(prefix, BOTH, BOTH);
@@ -137,7 +137,7 @@ class GuidanceTest {
     }
 
     /** Returns the log-probability of the last token. */
-    private static float logp(TorchPolicy policy, int... tokens) {
+    private static float logp(GeneratingPolicy policy, int... tokens) {
         return policy.score(TokenBatch.of(List.of(tokens), new int[] {tokens.length - 1}), 0.9)
                 .logp()[0];
     }

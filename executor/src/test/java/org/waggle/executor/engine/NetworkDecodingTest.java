@@ -99,7 +99,7 @@ class NetworkDecodingTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void theMemoryEstimateIsTheSizeOfTheCache(TextShape shape) {
-        try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
+        try (GeneratingPolicy policy = GeneratingPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decodingModel().withoutCopies();
                 ComputedPrompts prompts = new ComputedPrompts(policy, weights, List.of(prompt(3)), false);
                 SlotCache cache = new SlotCache(policy, policy.decoding().form(), 8, 71)) {
@@ -127,7 +127,7 @@ class NetworkDecodingTest {
     void theBenchmarkCountsOnlyTheExpertsThatATokenUses() {
         TextShape shape = family("qwen3_moe", "'num_experts': 6, 'num_experts_per_tok': 2, 'moe_intermediate_size': 8")
                 .getPayload();
-        try (TorchPolicy policy = TorchPolicy.of(open(shape, Precision.FLOAT32));
+        try (GeneratingPolicy policy = GeneratingPolicy.of(open(shape, Precision.FLOAT32));
                 IValue weights = policy.decodingModel().withoutCopies();
                 IValue matrices = policy.decoding().matrices(weights)) {
             List<IValue> each = List.of(matrices.toIValueArray());

@@ -1,5 +1,6 @@
 package org.waggle.driver.cli.training;
 
+import org.waggle.common.recipe.ReplicasOverride;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +142,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
             if (folder.isOf(storage, this::isGiven)
                     || isGiven(RecipeOptions.given(stored, List.of(), spark.surroundings())
                             .text())) {
-                return recipes.stored(storage, folder.recipe(), StateReplicas.overrides(given));
+                return recipes.stored(storage, folder.recipe(), ReplicasOverride.of(given));
             }
             return FormerDefaults.resuming(
                     resolve(cluster), recipes.stored(storage, folder.recipe()), stored.text(), System.err::println);

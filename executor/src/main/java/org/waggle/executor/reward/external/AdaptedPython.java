@@ -18,6 +18,6 @@ public interface AdaptedPython extends PythonComponent {
 
     /** Returns the code as the file has it now, for use outside a run. */
     default PythonProgram program() {
-        return PythonProgram.of(this, PythonCode.read(file()));
+        return new PythonProgram(WorkerProgram.of(this, PythonCode.read(file())));
     }
 }

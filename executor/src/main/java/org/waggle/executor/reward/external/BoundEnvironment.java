@@ -23,7 +23,7 @@ import org.waggle.executor.episode.EnvironmentReward;
  * @param optionalColumns those of the task
  */
 record BoundEnvironment(
-        PythonEnvironment spec, PythonProgram program, Map<String, Reward> rewards, Set<String> optionalColumns)
+        PythonEnvironment spec, WorkerProgram program, Map<String, Reward> rewards, Set<String> optionalColumns)
         implements Environment {
     @Override
     public void prepare() {
@@ -44,7 +44,8 @@ record BoundEnvironment(
     }
 
     private WorkerPool pool() {
-        return program.calls().pool(spec, program);
+        PythonCalls first = program.calls();
+        return first.pool(spec.definition(), WorkerPool.class, () -> new WorkerPool(spec, program, first));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.waggle.executor.reward.external;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -36,14 +35,9 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
         }
     }
 
-    /** Returns a request of one of the worker's conventions. */
-    static ObjectNode request(String convention) {
-        return JsonNodeFactory.instance.objectNode().put("convention", convention);
-    }
-
     /** Returns a request that names the environment; a worker has one pool of instances for equal settings. */
     ObjectNode withEnvironment(String convention) {
-        return request(convention).put("environment", spec.definition());
+        return WorkerMessages.request(convention).put("environment", spec.definition());
     }
 
     /**
@@ -77,7 +71,8 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
         return run(
                         false,
                         process -> loaded(
-                                process, process.send(request("libraries").toString())))
+                                process,
+                                process.send(WorkerMessages.request("libraries").toString())))
                 .toString();
     }
 
@@ -121,8 +116,8 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
     /** Returns where the call hangs, if that is known. */
     private String abandon(PythonProcess process, long episode, String message) {
         try {
-            Future<String> abandoned =
-                    process.send(request("abandon").put("episode", episode).toString());
+            Future<String> abandoned = process.send(
+                    WorkerMessages.request("abandon").put("episode", episode).toString());
             return response(process, abandoned, "a call that had timed out", ABANDON_SECONDS)
                     .path("stack")
                     .asText();
@@ -136,7 +131,7 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
             throws TimeoutException {
         try {
             try {
-                return RewardResponse.checked(spec.toString(), response.get(seconds, TimeUnit.SECONDS));
+                return WorkerMessages.checked(spec.toString(), response.get(seconds, TimeUnit.SECONDS));
             } catch (ExecutionException e) {
                 String exitCode = process.exitCode();
                 process.end(e);
@@ -144,13 +139,7 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
                         "The %s failed: its process ended%s during %s".formatted(spec, exitCode, what), false);
             }
         } catch (InterruptedException e) {
-            throw interrupted(spec.toString(), e);
+            throw WorkerMessages.interrupted(spec.toString(), e);
         }
-    }
-
-    /** Restores the thread's interrupt flag, and returns the failure of the call that was waiting. */
-    static RunException interrupted(String callee, InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new RunException(FailureKind.INTERNAL, "Cannot call the %s: interrupted".formatted(callee), cause);
     }
 }

@@ -57,7 +57,7 @@ final class ForkedProcess extends Process {
                         .put("folder", pipes.toString())
                         .toString();
                 JsonNode child =
-                        RewardResponse.checked(NAME, parent.send(request).get(seconds, TimeUnit.SECONDS));
+                        WorkerMessages.checked(NAME, parent.send(request).get(seconds, TimeUnit.SECONDS));
                 ProcessHandle handle = ProcessHandle.of(child.path("pid").asLong())
                         .orElseThrow(() -> new IOException("its process is not visible to Java"));
                 return new ForkedProcess(parent, handle, pipes);
@@ -69,7 +69,7 @@ final class ForkedProcess extends Process {
         } catch (IOException | ExecutionException | TimeoutException e) {
             throw RunException.input("Cannot start a further Python worker: %s", e);
         } catch (InterruptedException e) {
-            throw EpisodeCalls.interrupted(NAME, e);
+            throw WorkerMessages.interrupted(NAME, e);
         }
     }
 
@@ -106,7 +106,7 @@ final class ForkedProcess extends Process {
     @Override
     public int waitFor() throws InterruptedException {
         try {
-            return RewardResponse.json(NAME, reaped().get()).path("code").asInt(UNKNOWN_EXIT_CODE);
+            return WorkerMessages.json(NAME, reaped().get()).path("code").asInt(UNKNOWN_EXIT_CODE);
         } catch (ExecutionException e) {
             return UNKNOWN_EXIT_CODE;
         }
@@ -120,7 +120,7 @@ final class ForkedProcess extends Process {
         try {
             return waitFor();
         } catch (InterruptedException e) {
-            throw EpisodeCalls.interrupted(NAME, e);
+            throw WorkerMessages.interrupted(NAME, e);
         }
     }
 

@@ -53,7 +53,7 @@ public record HttpReward(
         Service service = new Service(url, headers, timeoutSeconds, retries);
         String body = service.body(service.post(RewardRequest.of(group).toString()));
         try {
-            return RewardResponse.parse(service.name(), body);
+            return WorkerMessages.scores(service.name(), body);
         } catch (RunException e) {
             // Masking the body before it is parsed could change a score.
             throw new RunException(e.kind(), service.redact(String.valueOf(e.getMessage())));

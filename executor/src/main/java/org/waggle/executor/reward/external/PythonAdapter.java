@@ -18,14 +18,14 @@ public final class PythonAdapter implements AutoCloseable {
 
     private final Script script;
     private final AdaptedPython component;
-    private final PythonProgram program;
+    private final WorkerProgram program;
     private final int slot;
 
     /** Reserves a worker, which starts on the first call unless an earlier adapter has left one. */
     public PythonAdapter(Script script, AdaptedPython component, PythonProgram program) {
         this.script = script;
         this.component = component;
-        this.program = program;
+        this.program = program.worker();
         int free = 0;
         while (!BUSY_SLOTS.add(free)) {
             free++;
@@ -40,13 +40,13 @@ public final class PythonAdapter implements AutoCloseable {
      * @throws org.waggle.common.failure.RunException if the code raises an exception, exits or exceeds its time limit
      */
     public JsonNode call(Object arguments) {
-        ObjectNode request = EpisodeCalls.request("adapter")
+        ObjectNode request = WorkerMessages.request("adapter")
                 .put("source", script.source())
                 .put("function", component.function())
                 .set("arguments", Json.tree(arguments));
         String name = "function " + component.function() + PythonCode.origin(component.file());
         PythonCalls calls = PythonCalls.of(program.run(), List.of(program.file(), program.executable(), slot));
-        return RewardResponse.checked(
+        return WorkerMessages.checked(
                 name, calls.call(name, () -> program.start(name), request.toString(), component.timeoutSeconds()));
     }
 

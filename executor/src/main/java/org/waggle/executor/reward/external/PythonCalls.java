@@ -29,7 +29,7 @@ final class PythonCalls {
 
     private volatile @Nullable PythonProcess process;
     private final Map<String, Boolean> asyncFunctions = new ConcurrentHashMap<>();
-    private final Map<String, WorkerPool> pools = new ConcurrentHashMap<>();
+    private final Map<String, Pool> pools = new ConcurrentHashMap<>();
     private final Object turn = new Object();
     private final ReadWriteLock episodes = new ReentrantReadWriteLock(true);
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -37,6 +37,15 @@ final class PythonCalls {
 
     /** A driver can outlive its Spark session, whose added files a worker keeps looking for. */
     private record Key(String run, Object code, Optional<Path> sparkFiles) {}
+
+    /** Further workers of the same code, which stop with this one. */
+    public interface Pool {
+        /** Returns whether an episode is open, so that idle workers are still needed. */
+        boolean hasEpisodes();
+
+        /** Stops the further workers. */
+        void stop();
+    }
 
     /** A worker that its owner must {@link #stop}. */
     PythonCalls() {}
@@ -65,7 +74,7 @@ final class PythonCalls {
     private boolean isAbandoned() {
         return inFlight.get() == 0
                 && System.nanoTime() - lastUsedNanos > ABANDONED.toNanos()
-                && pools.values().stream().noneMatch(WorkerPool::hasEpisodes);
+                && pools.values().stream().noneMatch(Pool::hasEpisodes);
     }
 
     /** Returns the memory that the worker has allocated; 0 if it is not running, or the system does not tell. */
@@ -76,13 +85,13 @@ final class PythonCalls {
 
     /** Stops the worker, and those of its pools. */
     void stop() {
-        pools.values().forEach(WorkerPool::stop);
+        pools.values().forEach(Pool::stop);
         Optional.ofNullable(process).ifPresent(PythonProcess::stop);
     }
 
-    /** Returns the workers of an environment, of which this is the first. */
-    WorkerPool pool(PythonEnvironment spec, PythonProgram program) {
-        return pools.computeIfAbsent(spec.definition(), any -> new WorkerPool(spec, program, this));
+    /** Returns the pool of a key, and creates it on first use. */
+    <P extends Pool> P pool(String key, Class<P> type, Supplier<P> create) {
+        return type.cast(pools.computeIfAbsent(key, any -> create.get()));
     }
 
     /**

@@ -36,7 +36,7 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     }
 
     /** Returns the environment with its code. */
-    default Environment bind(PythonProgram program) {
+    default Environment bind(WorkerProgram program) {
         return new BoundEnvironment(this, program, Map.of(), Set.of());
     }
 
@@ -55,12 +55,12 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
 
     @Override
     default void prepare() {
-        bind(PythonProgram.ofFile(this)).prepare();
+        bind(WorkerProgram.ofFile(this)).prepare();
     }
 
     @Override
     default Episode open(Problem problem, Seed group, int sample) {
-        return bind(PythonProgram.ofFile(this)).open(problem, group, sample);
+        return bind(WorkerProgram.ofFile(this)).open(problem, group, sample);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.storage.Json;
 
 /** An episode in a Python worker. If the worker is lost, the episode is restored by repeating its calls in the next. */
-final class PythonEpisode implements Episode {
+final class PythonEpisode implements Episode, InstanceRelay.Owner {
     private static final AtomicLong IDS = new AtomicLong();
 
     private final long id = IDS.incrementAndGet();
@@ -43,9 +43,6 @@ final class PythonEpisode implements Episode {
 
     /** A response may be large, so only its hash is kept. */
     private record Exchange(ObjectNode request, String what, int responseHash) {}
-
-    /** What a reward function's worker needs to find an instance, which is local if that worker has it. */
-    record Instance(long id, boolean isLocal, String className) {}
 
     private PythonEpisode(WorkerPool pool, Seed group, int sample, boolean isKeptForRewards, ToolNotes notes) {
         this.pool = pool;
@@ -102,8 +99,9 @@ final class PythonEpisode implements Episode {
         if (isStateless()) {
             action.calls().forEach(call -> moveTo(pool.admit(assigned, call.name())));
         }
-        ObjectNode request =
-                EpisodeCalls.request("step").put("seed", own.at(turns++).bits()).put("text", action.answer());
+        ObjectNode request = WorkerMessages.request("step")
+                .put("seed", own.at(turns++).bits())
+                .put("text", action.answer());
         request.put("turn", turns).put("is_only_worker", pool.isSingle()).set("calls", Json.tree(action.calls()));
         String names = action.calls().stream().map(ToolCall::name).distinct().collect(Collectors.joining(", "));
         boolean blocks = calls().spec() instanceof GymEnvironment
@@ -141,7 +139,7 @@ final class PythonEpisode implements Episode {
     @Override
     public Map<String, Double> finish() {
         Map<String, Double> rewards = new TreeMap<>();
-        send(EpisodeCalls.request("finish").put("seed", own.at("finish").bits()), "get_reward", !isStateless())
+        send(WorkerMessages.request("finish").put("seed", own.at("finish").bits()), "get_reward", !isStateless())
                 .properties()
                 .forEach(
                         reward -> rewards.put(reward.getKey(), reward.getValue().asDouble()));
@@ -157,9 +155,9 @@ final class PythonEpisode implements Episode {
         return response;
     }
 
-    /** Returns the reply to a message of the instance's proxy. */
-    String lend(String message) {
-        ObjectNode request = EpisodeCalls.request("lend")
+    @Override
+    public String lend(String message) {
+        ObjectNode request = WorkerMessages.request("lend")
                 .put("seed", own.at("reward").bits())
                 .put("message", message);
         return send(request, "a reward function's use of its instance", true)
@@ -167,12 +165,15 @@ final class PythonEpisode implements Episode {
                 .asText();
     }
 
-    /** Returns where reward functions find the instance. One in their own worker is first restored if necessary. */
-    Instance instance() {
-        return new Instance(calls().isFirst() ? calls().run(true, this::idIn) : id, calls().isFirst(), className);
+    /** An instance in the reward functions' own worker is first restored if necessary. */
+    @Override
+    public InstanceRelay.Instance instance() {
+        return new InstanceRelay.Instance(
+                calls().isFirst() ? calls().run(true, this::idIn) : id, calls().isFirst(), className);
     }
 
-    long id() {
+    @Override
+    public long id() {
         return id;
     }
 
@@ -220,10 +221,11 @@ final class PythonEpisode implements Episode {
         }
     }
 
-    /** Returns the instance to its pool. Later requests follow this one, so it needs no response. */
-    void release() {
+    /** Later requests follow this one, so it needs no response. */
+    @Override
+    public void release() {
         if (worker != null) {
-            worker.post(EpisodeCalls.request("close")
+            worker.post(WorkerMessages.request("close")
                     .put("episode", id)
                     .put("reusable", isReusable)
                     .toString());

@@ -13,29 +13,25 @@ public final class PythonImports {
 
     private PythonImports() {}
 
-    /** Loads a reward that reads its own file. */
-    public static String check(PythonReward reward) {
-        return check(reward.file(), List.of(reward.function()), reward::start, reward.timeoutSeconds());
-    }
-
     /** Loads code that a run stores. */
-    public static String check(PythonComponent component, PythonProgram program) {
+    public static String check(PythonComponent component, WorkerProgram program) {
         String file = component.file();
         return check(file, component.entryPoints(), () -> program.start(file), component.timeoutSeconds());
     }
 
-    private static String check(String file, List<String> names, Supplier<PythonProcess> start, int timeoutSeconds) {
+    /** Loads the named functions in the worker that {@code start} returns. */
+    public static String check(String file, List<String> names, Supplier<PythonProcess> start, int timeoutSeconds) {
         PythonCalls worker = new PythonCalls();
         try {
             String interpreter = "";
             for (String name : names) {
-                String request = EpisodeCalls.request("adapter")
+                String request = WorkerMessages.request("adapter")
                         .put("source", SCRIPT.source())
                         .put("function", name)
                         .putNull("arguments")
                         .toString();
                 String response = worker.call(file, start, request, timeoutSeconds);
-                interpreter = RewardResponse.checked("import of %s from %s".formatted(name, file), response)
+                interpreter = WorkerMessages.checked("import of %s from %s".formatted(name, file), response)
                         .path("interpreter")
                         .asText();
             }

@@ -3,6 +3,7 @@ package org.waggle.executor.reward.external;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.waggle.common.data.Default;
@@ -71,12 +72,12 @@ public record PythonReward(
                 .put("has_outputs", RewardRequest.hasOutputs(group));
         request.set("text", RewardRequest.of(group, context.optionalColumns()));
         request.set("typed", RewardRequest.typed(group));
-        return RewardResponse.parse(toString(), call(request));
+        return WorkerMessages.scores(toString(), call(request));
     }
 
     @Override
     public void requireOutputs() {
-        RewardResponse.checked(
+        WorkerMessages.checked(
                 toString(),
                 call(JsonNodeFactory.instance
                         .objectNode()
@@ -84,7 +85,12 @@ public record PythonReward(
                         .put("function", function)));
     }
 
-    PythonProcess start() {
+    /** Loads the function without calling it; see {@link PythonImports}. */
+    public String checkImports() {
+        return PythonImports.check(file, List.of(function), this::start, timeoutSeconds);
+    }
+
+    private PythonProcess start() {
         Path path = ResourceFiles.locate(file).toAbsolutePath().normalize();
         return PythonProcess.start(
                 toString(),

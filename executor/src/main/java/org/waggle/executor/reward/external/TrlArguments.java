@@ -67,7 +67,7 @@ final class TrlArguments {
     private ArrayNode messages(Trajectory episode, Completion completion) {
         ArrayNode messages = episode.messages();
         JsonNode results =
-                RewardResponse.json(ToolNotes.LISTS, completion.extra().getOrDefault(ToolNotes.LISTS, "[]"));
+                WorkerMessages.json(ToolNotes.LISTS, completion.extra().getOrDefault(ToolNotes.LISTS, "[]"));
         // Turns that an expert took before the policy are not in the transcript.
         int skipped = results.size() - episode.turns().size();
         int place = 0;

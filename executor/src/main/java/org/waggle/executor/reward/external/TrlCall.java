@@ -21,7 +21,7 @@ import org.waggle.common.storage.Json;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Scores a group with a {@link TrlReward} at one step: builds the worker's request and reads its response. */
-record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) implements Reward {
+record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) implements Reward {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String ANSWER = "answer";
     private static final int CONCURRENT_ASYNC_GROUPS = 32;
@@ -42,7 +42,7 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
         List<JsonNode> stored = group.completions().stream()
                 .map(completion -> completion.extra().get(resultKey()))
                 .filter(Objects::nonNull)
-                .map(result -> RewardResponse.json(reward.toString(), result))
+                .map(result -> WorkerMessages.json(reward.toString(), result))
                 .toList();
         List<JsonNode> results = stored.size() == group.size()
                 ? stored
@@ -61,7 +61,7 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
      * @return for each completion, the entry of its {@code extra} that {@link #score} will return the result from
      */
     List<Map<String, String>> precomputed(
-            Group group, Seed seed, Set<String> optionalColumns, List<PythonEpisode.Instance> episodes) {
+            Group group, Seed seed, Set<String> optionalColumns, List<InstanceRelay.Instance> episodes) {
         return results(group, request(group, seed, optionalColumns).set("episodes", Json.tree(episodes))).stream()
                 .map(result -> Map.of(resultKey(), result.toString()))
                 .toList();
@@ -110,14 +110,14 @@ record TrlCall(TrlReward reward, PythonProgram program, TrainerState state) impl
     }
 
     private JsonNode send(String convention, ObjectNode request) {
-        return RewardResponse.checked(
+        return WorkerMessages.checked(
                 reward.toString(),
                 program.calls()
                         .call(reward.toString(), this::start, line(convention, request), reward.timeoutSeconds()));
     }
 
     private JsonNode sendConcurrently(String convention, ObjectNode request) {
-        return RewardResponse.checked(
+        return WorkerMessages.checked(
                 reward.toString(),
                 program.calls()
                         .callConcurrently(

@@ -66,13 +66,13 @@ public record TrlReward(
     }
 
     /** Returns the reward for one step of a run. */
-    public Reward bind(PythonProgram program, TrainerState state) {
+    public Reward bind(WorkerProgram program, TrainerState state) {
         return new TrlCall(this, program, state);
     }
 
     /** Returns the reward with its code read now, so that executors need not read the file outside a run. */
     public Reward withCode() {
-        return bind(PythonProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
+        return bind(WorkerProgram.of(this, PythonCode.read(file)), TrainerState.NONE);
     }
 
     @Override
@@ -96,7 +96,7 @@ public record TrlReward(
     }
 
     private TrlCall fromFile() {
-        return new TrlCall(this, PythonProgram.ofFile(this), TrainerState.NONE);
+        return new TrlCall(this, WorkerProgram.ofFile(this), TrainerState.NONE);
     }
 
     @Override

@@ -43,7 +43,7 @@ record WorkerCost(long bytes, double cpuSeconds) {
             try {
                 TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
             } catch (InterruptedException e) {
-                throw EpisodeCalls.interrupted("Python worker", e);
+                throw WorkerMessages.interrupted("Python worker", e);
             }
             long previous = latest;
             latest = worker.residentBytes();

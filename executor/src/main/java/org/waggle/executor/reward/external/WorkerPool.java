@@ -23,12 +23,12 @@ import org.waggle.executor.guard.Background;
  * The worker processes of an environment in this JVM. An episode stays with one worker, and gets a new one if all have
  * episodes and the limit allows it. The first worker also calls the reward functions of the same code.
  */
-final class WorkerPool {
+final class WorkerPool implements PythonCalls.Pool {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
     private static final ExecutorService WATCHERS = Background.pool("waggle-python-memory", 8);
 
     private final PythonEnvironment spec;
-    private final PythonProgram program;
+    private final WorkerProgram program;
     private final EpisodeCalls first;
     private final List<Worker> workers = new ArrayList<>();
     private final Map<String, Trial> trials = new ConcurrentHashMap<>();
@@ -61,7 +61,7 @@ final class WorkerPool {
         }
     }
 
-    WorkerPool(PythonEnvironment spec, PythonProgram program, PythonCalls calls) {
+    WorkerPool(PythonEnvironment spec, WorkerProgram program, PythonCalls calls) {
         this.spec = spec;
         this.program = program;
         this.first = new EpisodeCalls(spec, calls, () -> program.start(spec.toString()), true);
@@ -146,7 +146,8 @@ final class WorkerPool {
         worker.episodes--;
     }
 
-    synchronized boolean hasEpisodes() {
+    @Override
+    public synchronized boolean hasEpisodes() {
         return workers.stream().anyMatch(worker -> worker.episodes > 0);
     }
 
@@ -231,7 +232,8 @@ final class WorkerPool {
     }
 
     /** Stops all workers but the first, which owns the pool. */
-    synchronized void stop() {
+    @Override
+    public synchronized void stop() {
         workers.stream().skip(1).forEach(worker -> worker.calls.worker().stop());
         PythonProcess current = parent;
         if (current != null) {

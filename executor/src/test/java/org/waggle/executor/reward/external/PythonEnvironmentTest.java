@@ -84,15 +84,15 @@ class PythonEnvironmentTest {
 
     @AfterEach
     void stopWorkers() {
-        PythonProgram.stopAll(RUN);
+        WorkerProgram.stopAll(RUN);
     }
 
     private String file(String source) throws IOException {
         return Files.writeString(folder.resolve("mine.py"), source).toString();
     }
 
-    private static PythonProgram program(PythonComponent component) {
-        return new PythonProgram(RUN, component.file(), "", () -> PythonCode.read(component.file()));
+    private static WorkerProgram program(PythonComponent component) {
+        return new WorkerProgram(RUN, component.file(), "", () -> PythonCode.read(component.file()));
     }
 
     private static Environment bound(PythonEnvironment environment) {
@@ -238,7 +238,7 @@ class PythonEnvironmentTest {
                 .toList());
 
         assertThat(run(environment.open(PROBLEM, GROUP, 0), "next(created)")).isEqualTo("2");
-        PythonProgram.stopAll(RUN);
+        WorkerProgram.stopAll(RUN);
         assertThat(reward.score(annotated, Examples.CONTEXT).values()).containsExactly(2, 3);
         assertThatThrownBy(() -> reward.score(group, Examples.CONTEXT))
                 .hasMessageContaining("its parameter 'environments' needs an environment with a factory");

@@ -194,7 +194,7 @@ class TrlRewardTest {
         Files.writeString(module, "raise ValueError");
         assertThat(code.hasSameCode(PythonCode.read(reward.file()))).isFalse();
         Files.delete(Path.of(reward.file()));
-        PythonProgram program = new PythonProgram("run", reward.file(), "", () -> code);
+        WorkerProgram program = new WorkerProgram("run", reward.file(), "", () -> code);
         Reward bound = (Reward) Components.replace(
                 new Inverted(reward), TrlReward.class, trl -> trl.bind(program, new TrainerState(10, 20, 0, 1)));
         Supplier<double[]> call =
@@ -202,7 +202,7 @@ class TrlRewardTest {
 
         assertThat(call.get()).containsExactly(-9);
         assertThat(call.get()).containsExactly(-10);
-        PythonProgram.stopAll("run");
+        WorkerProgram.stopAll("run");
         assertThat(call.get()).containsExactly(-9);
     }
 

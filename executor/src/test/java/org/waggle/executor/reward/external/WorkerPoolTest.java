@@ -102,15 +102,15 @@ class WorkerPoolTest {
 
     @AfterEach
     void stopWorkers() {
-        PythonProgram.stopAll(RUN);
+        WorkerProgram.stopAll(RUN);
     }
 
-    private PythonProgram program(String source) throws IOException {
+    private WorkerProgram program(String source) throws IOException {
         String file = Files.writeString(folder.resolve("mine.py"), source).toString();
-        return new PythonProgram(RUN, file, "", () -> PythonCode.read(file));
+        return new WorkerProgram(RUN, file, "", () -> PythonCode.read(file));
     }
 
-    private static Environment tools(PythonProgram program, int workers, int timeoutSeconds, String... names) {
+    private static Environment tools(WorkerProgram program, int workers, int timeoutSeconds, String... names) {
         return new TrlEnvironment(program.file(), List.of(names), "", 0, IN_ORDER, false, workers, "", timeoutSeconds)
                 .bind(program);
     }
@@ -276,7 +276,7 @@ class WorkerPoolTest {
 
     @Test
     void aRewardFunctionUsesTheInstancesOfAllWorkers() throws IOException {
-        PythonProgram program = program(TOOLS);
+        WorkerProgram program = program(TOOLS);
         Environment environment = PythonEnvironment.withRewards(
                 new TrlEnvironment(program.file(), List.of(), "Notes", 0, IN_ORDER, false, 0, "", 60).bind(program),
                 Map.of("totals", new TrlReward(program.file(), "totals", "", 60).bind(program, TrainerState.NONE)),
@@ -291,7 +291,7 @@ class WorkerPoolTest {
 
         assertThat(processes).doesNotHaveDuplicates();
         assertThat(extras)
-                .map(extra -> RewardResponse.json(
+                .map(extra -> WorkerMessages.json(
                                 "test", extra.values().iterator().next())
                         .path("score")
                         .asInt())

@@ -5,26 +5,36 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.stream.StreamSupport;
 import org.waggle.common.data.Scores;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 
-/** Parses an external reward's response: {@code {"scores": [...]}} or {@code {"error": "..."}}. */
-final class RewardResponse {
+/** Builds the requests to a Python worker, and parses its responses. */
+final class WorkerMessages {
+    /** Also reads NaN and Infinity, which Python writes. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
+
     private static final int SHOWN = 200;
 
-    private RewardResponse() {}
+    private WorkerMessages() {}
+
+    /** Returns a request of one of the worker's conventions. */
+    static ObjectNode request(String convention) {
+        return JsonNodeFactory.instance.objectNode().put("convention", convention);
+    }
 
     /**
-     * Returns the scores in a response. Non-numeric entries become NaN, which is rejected later with the reward's name.
+     * Returns the scores in a response, {@code {"scores": [...]}} or {@code {"error": "..."}}, which HTTP rewards use
+     * too. Non-numeric entries become NaN, which is rejected later with the reward's name.
      *
      * @param from the function or server, for messages
      */
-    static Scores parse(String from, String text) {
+    static Scores scores(String from, String text) {
         JsonNode reply;
         try {
             reply = MAPPER.readTree(text);
@@ -61,6 +71,7 @@ final class RewardResponse {
         return response;
     }
 
+    /** Parses JSON from a worker; {@code from} names the callee in messages. */
     static JsonNode json(String from, String text) {
         try {
             return MAPPER.readTree(text);
@@ -69,6 +80,12 @@ final class RewardResponse {
                     "Cannot read the response of %s: its %d characters are too many, or not JSON: %s",
                     from, text.length(), shown(text));
         }
+    }
+
+    /** Restores the thread's interrupt flag, and returns the failure of the call that was waiting. */
+    static RunException interrupted(String callee, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RunException(FailureKind.INTERNAL, "Cannot call the %s: interrupted".formatted(callee), cause);
     }
 
     private static RunException unexpected(String from, String text) {
