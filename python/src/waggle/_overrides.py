@@ -53,7 +53,7 @@ def overrides(
     for keyword, given in (values | keys).items():
         key = keyword.replace("_", "-")
         value = kebab(given, maps, key)
-        setting = waggle.common.recipe.Setting.named(key).orElse(None)
+        setting = waggle.common.recipe.resolve.Setting.named(key).orElse(None)
         if setting is None:
             yield override(keyword, f"phases[0].{key}", value)
         else:

@@ -43,7 +43,7 @@ def resume(run: PathLike, *, num_train_epochs: float | None = None, max_steps: i
     Args:
         num_train_epochs, max_steps: A new total length for a run of one phase, which may have finished.
     """
-    setting = java(any_session()).org.waggle.common.recipe.Setting
+    setting = java(any_session()).org.waggle.common.recipe.resolve.Setting
     length = {"num_train_epochs": num_train_epochs, "max_steps": max_steps}
     overrides = [
         setting.named(keyword.replace("_", "-")).get().override(KEYWORD + keyword, str(value))

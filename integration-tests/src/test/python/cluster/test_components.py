@@ -27,7 +27,9 @@ def declared_keys(jvm):
 def used_keys(waggle, run):
     ours = waggle.jvm.org.waggle
     plugins = waggle.array(ours.common.spi.Plugin, [ours.executor.BuiltinPlugin(), ours.driver.phase.PhasePlugin()])
-    reader = ours.common.recipe.JobRecipes if "job" in CASES[run.name]["recipe"] else ours.common.recipe.RecipeReader
+    reader = (
+        ours.common.recipe.resolve.JobRecipes if "job" in CASES[run.name]["recipe"] else ours.common.recipe.resolve.RecipeReader
+    )
     read = reader(ours.common.spi.ComponentRegistry.of(plugins)).read(run.name, (run / "recipe.yaml").read_text(), [])
     for each in ours.common.spi.Resources.of(read):
         yield f"{each.owner().getClass().getSimpleName()}.{each.key().split('.')[-1].split('[')[0]}"

@@ -89,7 +89,7 @@ def of_waggle(spark: SparkSession, plan: Plan, rows: Any, held_out: Any = None) 
 def _read(spark: SparkSession, settings: Row, folder: Path) -> tuple[Examples, str]:
     root, util = spark._jvm.org.waggle, spark._jvm.java.util
     driver, storage = root.driver, root.common.storage.Storage(spark._jsc.hadoopConfiguration())
-    reader = root.common.recipe.RecipeReader(
+    reader = root.common.recipe.resolve.RecipeReader(
         _components(spark), driver.resolve.RunResolutionContext(storage, spark._jsc.getConf())
     )
     recipe = reader.read("rows", "{}", [f"{path}={json.dumps(value)}" for path, value in settings.items()])

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.progress.ProgressDisplay.Surface;

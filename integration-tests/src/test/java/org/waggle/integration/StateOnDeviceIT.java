@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.loop.Journal;

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** A key that an earlier release wrote into its runs with another default. See {@link FormerDefaults}. */
+/** A key that an earlier release wrote into its runs with another default. See {@code FormerDefaults}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface FormerDefault {

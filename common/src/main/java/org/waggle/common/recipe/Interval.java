@@ -13,7 +13,7 @@ public final class Interval implements Serializable {
     /** After no step. */
     public static final Interval NEVER = new Interval("never");
 
-    static final String FORMS = "a number of steps, a fraction of the phase below 1, pass or never";
+    public static final String FORMS = "a number of steps, a fraction of the phase below 1, pass or never";
 
     private static final long serialVersionUID = 1;
 
@@ -30,7 +30,7 @@ public final class Interval implements Serializable {
     }
 
     /** Returns whether a number is a count, or a fraction below 1. */
-    static boolean isValid(double steps) {
+    public static boolean isValid(double steps) {
         return steps >= 0 && (steps < 1 || steps == (int) steps);
     }
 

@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.stream.Stream;
 
 /** Formatting shared by the generated reference pages. */
-final class Markdown {
+public final class Markdown {
     private Markdown() {}
 
     /** Wraps text at 120 columns, never before a character that would start a list, quote or heading. */
-    static String paragraph(String text) {
+    public static String paragraph(String text) {
         return text.replaceAll("(.{1,120})(?:$| (?![-+*>#\\d]))", "$1\n");
     }
 

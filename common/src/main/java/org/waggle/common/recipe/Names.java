@@ -7,32 +7,32 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Records;
 
 /** Converts Java names to recipe names, and suggests spelling corrections. */
-final class Names {
+public final class Names {
     private Names() {}
 
     /** {@code divideByStd} and {@code DIVIDE_BY_STD} as {@code divide-by-std}. */
-    static String kebab(String javaName) {
+    public static String kebab(String javaName) {
         return Records.kebab(javaName);
     }
 
     /** The constant of an enum as a recipe writes it. */
-    static String of(Enum<?> constant) {
+    public static String of(Enum<?> constant) {
         return kebab(constant.name());
     }
 
     /** Returns an extension point's display name, such as {@code advantage} for {@code AdvantageEstimator}. */
-    static String ofAxis(Class<?> axis) {
+    public static String ofAxis(Class<?> axis) {
         return kebab(axis.getSimpleName().replaceFirst("(Recipe|Estimator)$", ""));
     }
 
     /** Returns {@code did you mean X? known: X, Y, Z}, without the suggestion if no name is similar. */
-    static String choice(String given, Collection<String> known) {
+    public static String choice(String given, Collection<String> known) {
         String list = known.isEmpty() ? "none is available" : "known: " + String.join(", ", known);
         return nearest(given, known).map(name -> "did you mean " + name + "? ").orElse("") + list;
     }
 
     /** Returns the known name closest to a misspelt one, if any is similar enough. */
-    static Optional<String> nearest(String given, Collection<String> known) {
+    public static Optional<String> nearest(String given, Collection<String> known) {
         int tolerated = Math.min(3, Math.max(1, given.length() / 2));
         return known.stream()
                 .filter(name -> !name.startsWith("["))

@@ -10,7 +10,7 @@ import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.Task;
 
 /**
- * One policy of a swarm. Omitted keys are inherited from the recipe; see {@link NodeInheritance}.
+ * One policy of a swarm. Omitted keys are inherited from the recipe; see {@code NodeInheritance}.
  *
  * @param model name of its model
  * @param seed seed of its training data

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toList;
 
 import java.util.List;
 import java.util.TreeMap;
+import org.waggle.common.recipe.catalog.Paper;
 
 /** Generates the page {@code docs/reference/papers.md}. */
 public final class PaperReference {

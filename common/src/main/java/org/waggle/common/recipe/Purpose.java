@@ -25,7 +25,7 @@ public enum Purpose {
     }
 
     /** Returns the title of its group. */
-    String heading() {
+    public String heading() {
         return heading;
     }
 }

@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Job;
 

@@ -32,7 +32,7 @@ public record RewardRecipe(
     }
 
     /** Returns a recipe with one channel, whose score is the reward. */
-    static RewardRecipe of(String channel, Reward reward) {
+    public static RewardRecipe of(String channel, Reward reward) {
         return new RewardRecipe(Map.of(channel, reward), new OnlyChannel());
     }
 

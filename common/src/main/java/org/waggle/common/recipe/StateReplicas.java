@@ -31,13 +31,13 @@ public final class StateReplicas {
         return value.equals("1") ? 1 : 2;
     }
 
-    /** Compares two recipes, as {@link RecipeWriter} or {@link RawRecipe} formats them, in everything else. */
+    /** Compares two recipes, as {@code RecipeWriter} or {@link RawRecipe} formats them, in everything else. */
     public static boolean equalOtherwise(String first, String second) {
         return without(first).equals(without(second));
     }
 
     /** Removes the key from a formatted recipe. */
-    static String without(String recipe) {
+    public static String without(String recipe) {
         return EMPTY_ENGINE.matcher(LINE.matcher(recipe).replaceFirst("$1")).replaceFirst("");
     }
 }

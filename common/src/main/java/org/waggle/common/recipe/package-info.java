@@ -1,4 +1,4 @@
-/** The recipe: one YAML file, parsed strictly and once into records. */
+/** The records that make up a recipe, and their validation. */
 @NullMarked
 package org.waggle.common.recipe;
 

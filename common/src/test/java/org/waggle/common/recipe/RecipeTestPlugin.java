@@ -39,7 +39,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.spi.TokenArrays;
 
 /** Components for test recipes, which are parsed but never run. */
-final class RecipeTestPlugin implements Plugin {
+public final class RecipeTestPlugin implements Plugin {
     @Override
     public void register(ComponentRegistry registry) {
         registry.add(Task.class, "addition", Addition.class)
@@ -63,7 +63,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("Sums of two numbers.")
-    record Addition(@Doc("Largest summand.") int maxOperand) implements Task {
+    public record Addition(@Doc("Largest summand.") int maxOperand) implements Task {
         @Override
         public long size(Split split) {
             return 1000;
@@ -76,7 +76,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("1 for the right answer, else 0.")
-    record ExactMatch() implements Reward {
+    public record ExactMatch() implements Reward {
         @Override
         public Scores score(Group group, StepContext context) {
             throw neverRun();
@@ -148,7 +148,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("The reward itself.")
-    record None() implements AdvantageEstimator {
+    public record None() implements AdvantageEstimator {
         @Override
         public float[][] estimate(ScoredGroup group) {
             throw neverRun();
@@ -177,7 +177,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("Log-likelihood.")
-    record CrossEntropy() implements Objective {
+    public record CrossEntropy() implements Objective {
         @Override
         public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
             throw neverRun();
@@ -185,7 +185,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("Share of problems that are solved within k.")
-    record PassAtK(
+    public record PassAtK(
             @Doc("Held-out problems.") int problems,
             @Doc("Numbers of tries.") List<Integer> ks,
             @Doc("How tokens are drawn.") SamplingSettings sampling)
@@ -207,7 +207,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("Learns from demonstrations.")
-    record Supervised(
+    public record Supervised(
             @Doc("Name of the phase.") String name,
             @Doc("Name of the model.") String model,
             @Doc("Number of steps.") int steps,
@@ -233,7 +233,7 @@ final class RecipeTestPlugin implements Plugin {
     }
 
     @Doc("Learns from rewards.")
-    record Reinforcement(
+    public record Reinforcement(
             @Doc("Name of the phase.") String name,
             @Doc("Name of the model.") String model,
             @Doc("Number of steps.") int steps,

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.ReplicasOverride;
+import org.waggle.common.recipe.yaml.YamlText;
 
 class StateReplicasTest {
 

@@ -7,12 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 
 /** A valid test recipe, which tests edit to introduce errors. */
-record TestRecipes(String text) {
+public record TestRecipes(String text) {
     /** Loads {@code recipe/sound.yaml}. */
-    static TestRecipes sound() {
+    public static TestRecipes sound() {
         try (InputStream file = TestRecipes.class.getResourceAsStream("/recipe/sound.yaml")) {
             if (file == null) {
                 throw new IllegalStateException("recipe/sound.yaml is not on the class path");
@@ -24,7 +25,7 @@ record TestRecipes(String text) {
     }
 
     /** Replaces the first occurrence of a substring. */
-    TestRecipes with(String part, String replacement) {
+    public TestRecipes with(String part, String replacement) {
         int at = text.indexOf(part);
         if (at < 0) {
             throw new IllegalArgumentException("not in the recipe: " + part);
@@ -33,13 +34,13 @@ record TestRecipes(String text) {
     }
 
     /** What it says. */
-    Recipe read(String... overrides) {
+    public Recipe read(String... overrides) {
         return new RecipeReader(ComponentRegistry.of(new RecipeTestPlugin()))
                 .read("recipe.yaml", text, List.of(overrides));
     }
 
     /** Returns the error message from reading this recipe. */
-    String refusal(String... overrides) {
+    public String refusal(String... overrides) {
         try {
             Recipe recipe = read(overrides);
             return "not refused: " + recipe;

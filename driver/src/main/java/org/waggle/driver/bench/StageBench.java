@@ -8,10 +8,10 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.executor.engine.AdapterLayout;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.DecodingBenchmark;
-import org.waggle.executor.engine.EngineBench;
 import org.waggle.executor.engine.LaneTimer;
 import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.decoding.DecodingBenchmark;
+import org.waggle.executor.engine.decoding.EngineBench;
 import org.waggle.executor.model.LoraTargets;
 import org.waggle.executor.policy.OpenPolicy;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.waggle.common.recipe.RecipeSecrets;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.driver.chart.Chart;
 import org.waggle.driver.chart.ChartPainter;
 import org.waggle.driver.chart.ChartSeries;

@@ -18,7 +18,7 @@ import org.waggle.driver.spark.EveryExecutor;
 import org.waggle.driver.spark.EveryExecutor.Answer;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaErrors;
 import org.waggle.executor.selftest.SelfTest;
 

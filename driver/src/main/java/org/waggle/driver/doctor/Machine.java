@@ -18,7 +18,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.driver.memory.Hardware;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.driver.spark.Versions;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
 /**

@@ -12,11 +12,11 @@ import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.files.ClusterResources;
 import org.waggle.driver.stage.RunCode;
-import org.waggle.executor.reward.external.PythonCode;
-import org.waggle.executor.reward.external.PythonComponent;
-import org.waggle.executor.reward.external.PythonImports;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.PythonImports;
+import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.PythonReward;
-import org.waggle.executor.reward.external.WorkerProgram;
 
 /** What a recipe of phases or of a job needs on executors: files, native libraries and Python packages. */
 record RecipeRequirements(JavaSparkContext spark, Record recipe) {

@@ -23,7 +23,7 @@ import org.waggle.executor.hub.HubId;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelSource;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.python.PythonCode;
 
 /**
  * Makes the files and models that components declare available to executors. It sends small files and Hub models, and

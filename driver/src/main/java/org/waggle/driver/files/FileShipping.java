@@ -14,7 +14,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources.Declared;
 import org.waggle.common.storage.FileBundle;
-import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.python.PythonCode;
 
 /** Sends declared files through Spark's file server, which also serves executors that join later. */
 final class FileShipping {

@@ -7,10 +7,10 @@ import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.spi.Job;
 import org.waggle.driver.stage.RunCode;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.AdaptedPython;
-import org.waggle.executor.reward.external.PythonCode;
 import org.waggle.executor.reward.external.PythonProgram;
-import org.waggle.executor.reward.external.WorkerProgram;
 
 /**
  * A job whose Python parts are bound to their code, which travels with the tasks. Closing it stops this JVM's workers.

@@ -30,7 +30,7 @@ import org.waggle.driver.run.StoredPaths;
 import org.waggle.driver.spark.SparkTasks;
 import org.waggle.driver.stage.StopSignal;
 import org.waggle.driver.store.RecordTable;
-import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.python.PythonCode;
 
 /** Runs a {@link Job} in a run folder, from its latest intact checkpoint if there is one. */
 public final class JobRun {

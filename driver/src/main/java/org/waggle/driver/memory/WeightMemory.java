@@ -10,7 +10,7 @@ import org.waggle.common.recipe.Offload;
 import org.waggle.driver.memory.MemoryPart.Owner;
 import org.waggle.driver.memory.MemoryPart.When;
 import org.waggle.executor.engine.Activations;
-import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.policy.ModelSpec;
 
 /** The memory of an open model's weights. */

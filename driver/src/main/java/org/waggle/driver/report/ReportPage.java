@@ -3,7 +3,7 @@ package org.waggle.driver.report;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.waggle.common.recipe.RecipeKeys;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.driver.chart.Markup;
 import org.waggle.driver.chart.Page;
 import org.waggle.driver.metrics.MetricsLine;

@@ -10,8 +10,8 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Components;
 import org.waggle.common.recipe.EnvironmentRecipe;
-import org.waggle.common.recipe.RecipeKeys;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Environment;
 import org.waggle.common.storage.Storage;
@@ -20,11 +20,11 @@ import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.driver.run.StoredCode;
 import org.waggle.driver.run.StoredPaths;
 import org.waggle.executor.BuiltinPlugin;
+import org.waggle.executor.environment.PythonEnvironment;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.model.RunFolders;
-import org.waggle.executor.reward.external.PythonCode;
-import org.waggle.executor.reward.external.PythonEnvironment;
-import org.waggle.executor.reward.external.WorkerProgram;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.WorkerProgram;
 
 /**
  * An environment that the user names for use outside a training run.

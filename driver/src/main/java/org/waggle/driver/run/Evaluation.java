@@ -30,7 +30,7 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.StateStorage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.Models;
-import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.python.PythonCode;
 
 /** Measures a model with the evaluators and the validation loss of a recipe, through the same stages as training. */
 public final class Evaluation {

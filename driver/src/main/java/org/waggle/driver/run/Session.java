@@ -27,7 +27,7 @@ import org.waggle.driver.stage.UpdateStage;
 import org.waggle.driver.state.NodeModels;
 import org.waggle.driver.state.Replication;
 import org.waggle.driver.state.StateStorage;
-import org.waggle.executor.engine.GradientMemory;
+import org.waggle.executor.engine.loaded.GradientMemory;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.PolicyCache;
 import org.waggle.executor.vllm.Fleet;

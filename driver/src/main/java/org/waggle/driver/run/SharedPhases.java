@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.recipe.ModelRecipe.Pretrained;
 import org.waggle.common.recipe.PhaseRecipe;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeWriter;
+import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.executor.policy.ValueHead;
 
 /**

@@ -11,7 +11,7 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Resources;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.format.Fingerprint;
-import org.waggle.executor.reward.external.PythonCode;
+import org.waggle.executor.python.PythonCode;
 
 /** The Python code in a run's folder. Like the data, it is copied once, and the run never reads the original again. */
 public record StoredCode(Storage storage, RunFolder folder) {

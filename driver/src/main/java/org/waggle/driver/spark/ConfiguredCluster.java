@@ -3,7 +3,7 @@ package org.waggle.driver.spark;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
-import org.waggle.common.recipe.ResolutionContext.Cluster;
+import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
 
 /**
  * Derives the cluster's size from Spark's configuration. Registered executors are ignored, because a restarted run must

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
 /** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */

@@ -7,7 +7,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 
 /** The GPUs that Spark assigns to executors and tasks. */
 public final class TaskGpus {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.natives.CudaDriver;
 
 /** Finds out which GPU tasks compute on. */

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 import org.waggle.common.data.Precision;
 import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 
 /** Checks whether the CPU supports the recipe's precision. */
 public final class PrecisionStage {

@@ -16,12 +16,12 @@ import org.waggle.common.spi.Environment;
 import org.waggle.common.spi.Reward;
 import org.waggle.driver.plan.Schedule;
 import org.waggle.driver.plan.Step;
-import org.waggle.executor.reward.external.PythonCode;
-import org.waggle.executor.reward.external.PythonComponent;
-import org.waggle.executor.reward.external.PythonEnvironment;
+import org.waggle.executor.environment.PythonEnvironment;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.external.TrainerState;
 import org.waggle.executor.reward.external.TrlReward;
-import org.waggle.executor.reward.external.WorkerProgram;
 
 /** Broadcasts a run's Python code, and binds its rewards and environment to that code and to the current step. */
 public final class RunCode implements AutoCloseable {

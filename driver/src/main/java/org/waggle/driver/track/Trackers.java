@@ -19,7 +19,7 @@ import org.apache.hadoop.util.ShutdownHookManager;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeKeys;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.spi.RunEnd;
 import org.waggle.common.spi.TrackedModel;
 import org.waggle.common.spi.TrackedRun;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 
 class ArmsFileTest {

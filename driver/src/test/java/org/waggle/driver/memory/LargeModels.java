@@ -11,7 +11,7 @@ import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.phase.PhasePlugin;
@@ -19,9 +19,9 @@ import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.GpuSize;
 import org.waggle.driver.spark.TaskGpus;
 import org.waggle.executor.BuiltinPlugin;
-import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.config.ModelConfig;
 
 /** Recipes for models of published sizes. Their weights are sparse files, which take no disk space. */
 record LargeModels(Path root) {

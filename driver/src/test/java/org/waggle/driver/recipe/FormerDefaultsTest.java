@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.waggle.common.recipe.FormerDefaults;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.FormerDefaults;
+import org.waggle.common.recipe.resolve.RecipeReader;
 
 class FormerDefaultsTest {
     private static final String LIMITS =

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.waggle.common.recipe.JobRecipes;
-import org.waggle.common.recipe.RecipeReader;
-import org.waggle.common.recipe.ResolutionContext;
+import org.waggle.common.recipe.resolve.JobRecipes;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.ResolutionContext;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
 class GuideExamplesTest {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 
 /** Parses the recipe fragments that the guides show. */
 class GuideRecipesTest {

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.waggle.common.recipe.MethodReference;
 import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.catalog.MethodReference;
 
 /** Fails when docs/reference/methods.md is stale; with {@code -Dwaggle.docs.write=true} it writes the file first. */
 class MethodReferenceTest {

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.Interval;
-import org.waggle.common.recipe.MethodKeywords;
-import org.waggle.common.recipe.MethodKeywords.Keyword;
-import org.waggle.common.recipe.Setting;
-import org.waggle.common.recipe.TrainingMethod;
+import org.waggle.common.recipe.catalog.MethodKeywords;
+import org.waggle.common.recipe.catalog.MethodKeywords.Keyword;
+import org.waggle.common.recipe.resolve.Setting;
+import org.waggle.common.recipe.yaml.TrainingMethod;
 import org.waggle.common.spi.ComponentRegistry;
 
 /** Generates the Python trainers: a signature for each phase type, and a subclass for each method. */

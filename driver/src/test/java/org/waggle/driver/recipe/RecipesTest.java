@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
 
 class RecipesTest {
     @ParameterizedTest

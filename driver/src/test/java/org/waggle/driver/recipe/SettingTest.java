@@ -8,10 +8,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.common.recipe.RecipeKeys;
-import org.waggle.common.recipe.RecipeReader;
-import org.waggle.common.recipe.RecipeWriter;
-import org.waggle.common.recipe.Setting;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.Setting;
+import org.waggle.common.recipe.yaml.RecipeKeys;
+import org.waggle.common.recipe.yaml.RecipeWriter;
 
 /** Common settings reach the right recipe keys, whatever components a method has. */
 class SettingTest {

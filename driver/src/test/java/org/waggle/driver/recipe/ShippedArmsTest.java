@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.waggle.common.recipe.JobRecipes;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.JobRecipes;
+import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmsFile;
 

@@ -21,7 +21,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
-import org.waggle.common.recipe.RecipeKeys;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.storage.Json;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.store.StoredSample;

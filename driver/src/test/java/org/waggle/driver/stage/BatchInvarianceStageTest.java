@@ -10,7 +10,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.policy.DummyModel;
 
 /** What a person is told of sampling. */

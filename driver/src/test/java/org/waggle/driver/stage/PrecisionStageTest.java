@@ -9,7 +9,7 @@ import org.waggle.common.recipe.EngineRecipe;
 import org.waggle.common.recipe.GradientTransport;
 import org.waggle.common.recipe.Offload;
 import org.waggle.common.recipe.PlacementRecipe;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 
 /** What a person is told of the precision. */
 class PrecisionStageTest {

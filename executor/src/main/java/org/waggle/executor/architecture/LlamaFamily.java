@@ -11,10 +11,10 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.RopeConfig;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.architecture.SlidingWindows;
-import org.waggle.executor.engine.DecoderShape;
-import org.waggle.executor.engine.DecoderVariant;
-import org.waggle.executor.engine.DecoderVariant.Multipliers;
-import org.waggle.executor.engine.OptionalParameter;
+import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.tuned.DecoderVariant;
+import org.waggle.executor.engine.tuned.DecoderVariant.Multipliers;
+import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /**
  * A decoder on the tuned path: Llama's layer, with other names, masks, RoPE tables or constants. Subclasses override

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.OptionalParameter;
+import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /** Qwen3 (arXiv:2505.09388): queries and keys are normalized per head. */
 final class Qwen3 extends LlamaFamily {

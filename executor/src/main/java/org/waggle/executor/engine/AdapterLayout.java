@@ -83,19 +83,19 @@ public final class AdapterLayout {
     }
 
     /** For each target (offset, rows, columns) of W, A and B, [targets * 9]. */
-    long[] cuts() {
+    public long[] cuts() {
         return cuts(targets.stream().flatMap(target -> Stream.of(target.base(), target.a(), target.b())));
     }
 
     /** Returns 1 for each target whose W is transposed, else 0; [targets]. */
-    int[] transposed() {
+    public int[] transposed() {
         return targets.stream()
                 .mapToInt(target -> target.base().isTransposed() ? 1 : 0)
                 .toArray();
     }
 
     /** Returns the same parameters, named without PEFT's prefix. */
-    ParameterLayout withoutPrefix() {
+    public ParameterLayout withoutPrefix() {
         ParameterLayout.Builder layout = new ParameterLayout.Builder();
         for (Parameter parameter : parameters()) {
             layout.fused(new Weight(parameter.name().substring(PREFIX.length()), parameter.shape(), parameter.role()));
@@ -104,7 +104,7 @@ public final class AdapterLayout {
     }
 
     /** Returns (offset, rows, columns) of each fully trained matrix in the base and in the adapter, [matrices * 6]. */
-    long[] wholes() {
+    public long[] wholes() {
         return cuts(wholes.stream().flatMap(whole -> Stream.of(whole.base(), whole.own())));
     }
 
@@ -117,14 +117,14 @@ public final class AdapterLayout {
      * Returns the location of each target's W in the script's matrices, [targets * 2]; see
      * {@link ParameterLayout#place}.
      */
-    long[] places(ParameterLayout ofBase) {
+    public long[] places(ParameterLayout ofBase) {
         return targets.stream()
                 .flatMapToLong(target -> LongStream.of(ofBase.place(target.base())))
                 .toArray();
     }
 
     /** Returns each target's group in the base, its first output there, and that group's outputs; [targets * 3]. */
-    long[] joins(ParameterLayout ofBase) {
+    public long[] joins(ParameterLayout ofBase) {
         Set<Parameter> adapted = targets.stream().map(Target::base).collect(Collectors.toSet());
         LongStream.Builder joins = LongStream.builder();
         for (int index = 0; index < ofBase.groups().size(); index++) {

@@ -94,7 +94,8 @@ public record ComputeSettings(
                 OptionalInt.empty(), threads, threads, headChunkTokens, Activations.KEPT, Precision.FLOAT32);
     }
 
-    Device device() {
+    /** Returns the GPU if there is one, else the CPU. */
+    public Device device() {
         return gpu.isPresent() ? Device.gpu(gpu.getAsInt()) : Device.cpu();
     }
 }

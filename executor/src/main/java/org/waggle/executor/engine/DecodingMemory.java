@@ -5,7 +5,7 @@ package org.waggle.executor.engine;
  *
  * @param bytesPerToken keys and values of one token in all layers
  * @param bytesPerSlot recurrent state of one sequence in all layers
- * @param reorderedWeights bytes of the matrices' second copy; see {@link DecodingWeights}
+ * @param reorderedWeights bytes of the matrices' second copy; see {@code DecodingWeights}
  */
 public record DecodingMemory(long bytesPerToken, long bytesPerSlot, long reorderedWeights) {
     /**

@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.optimizer.GradientValues;
 
 /**
@@ -31,7 +33,7 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
      * @param owner id from {@link #newOwner}, under which it is freed
      * @param number distinguishes the vectors of one owner
      */
-    record Name(long owner, int number) implements Serializable {}
+    public record Name(long owner, int number) implements Serializable {}
 
     /**
      * The gradient statistics that the driver needs.
@@ -47,12 +49,12 @@ public record DeviceValues(Name vector, long from, int length) implements Gradie
     }
 
     /** Returns the vector registered under a name, creating and registering it if absent. */
-    static FlatVector known(Name name, Supplier<FlatVector> vector) {
+    public static FlatVector known(Name name, Supplier<FlatVector> vector) {
         return VECTORS.computeIfAbsent(name, none -> vector.get());
     }
 
     /** Unregisters an owner's vectors, and passes each to a callback that can free it. */
-    static void forget(long owner, Consumer<FlatVector> vectors) {
+    public static void forget(long owner, Consumer<FlatVector> vectors) {
         VECTORS.keySet().stream()
                 .filter(name -> name.owner() == owner)
                 .map(VECTORS::remove)

@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
  * @param selection [2, N]: for each scored token, the index of its sequence and its id
  * @param types [T]: 0 up to and including a completion's first token, which ends the first segment; then 1
  */
-record EncoderTokens(PackedTokens packed, int[] selection, int[] types) {
-    static EncoderTokens of(TokenBatch batch) {
+public record EncoderTokens(PackedTokens packed, int[] selection, int[] types) {
+    /** Repacks a batch, with a copy of the prompt for each completion. */
+    public static EncoderTokens of(TokenBatch batch) {
         PackedTokens packed = new PackedTokens();
         IntStream.Builder sequences = IntStream.builder();
         IntStream.Builder targets = IntStream.builder();

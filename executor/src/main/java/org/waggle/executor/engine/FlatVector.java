@@ -18,12 +18,15 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
  * A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are
  * rounded to a precision, and held in the same or a wider one.
  */
-final class FlatVector {
+public final class FlatVector {
     /** Number of values written per chunk. */
     private static final int PIECE = 1 << 20;
 
@@ -35,11 +38,11 @@ final class FlatVector {
     private final Precision held;
     private final long size;
 
-    FlatVector(PtNDManager manager, int threads, Precision precision, long size) {
+    public FlatVector(PtNDManager manager, int threads, Precision precision, long size) {
         this(manager, threads, precision, TorchRuntime.instance().computed(precision, manager.getDevice()), size);
     }
 
-    FlatVector(PtNDManager manager, int threads, Precision precision, Precision held, long size) {
+    public FlatVector(PtNDManager manager, int threads, Precision precision, Precision held, long size) {
         this.runtime = TorchRuntime.instance();
         this.threads = threads;
         this.manager = manager;
@@ -62,15 +65,18 @@ final class FlatVector {
         }
     }
 
-    PtNDArray tensor() {
+    /** Returns the values without a copy; the vector's manager owns them. */
+    public PtNDArray tensor() {
         return values;
     }
 
-    Precision precision() {
+    /** Returns the dtype in which the values are stored. */
+    public Precision precision() {
         return precision;
     }
 
-    void zero() {
+    /** Sets all values to 0, in place. */
+    public void zero() {
         try (TorchArguments arguments = new TorchArguments()) {
             run("zero", arguments.tensor(values));
         }
@@ -106,7 +112,7 @@ final class FlatVector {
     }
 
     /** Sets all values from a source, which must provide each exactly once. */
-    void load(WeightSource source) {
+    public void load(WeightSource source) {
         LongAdder filled = new LongAdder();
         source.copyTo(new WeightSource.Sink() {
             @Override
@@ -128,7 +134,7 @@ final class FlatVector {
     }
 
     /** Returns a view of rank 1 or 2 for each fused parameter group of a layout. */
-    List<PtNDArray> views(ParameterLayout layout, PtNDManager owner) {
+    public List<PtNDArray> views(ParameterLayout layout, PtNDManager owner) {
         try (PtNDManager scope = scope()) {
             long[] cuts = layout.cuts();
             PtNDArray table = Tensors.longs(scope, cuts, cuts.length / 3, 3);
@@ -137,7 +143,7 @@ final class FlatVector {
     }
 
     /** Returns a view of each parameter by its name, in a layout that fuses none. */
-    Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
+    public Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
         List<PtNDArray> views = views(layout, owner);
         Map<String, PtNDArray> named = new LinkedHashMap<>();
         for (int i = 0; i < views.size(); i++) {
@@ -186,7 +192,7 @@ final class FlatVector {
     }
 
     /** Copies the values of another vector of the same size, precision and dtype into this one. */
-    void copyOf(FlatVector other) {
+    public void copyOf(FlatVector other) {
         try (TorchArguments arguments = new TorchArguments()) {
             run("copy", arguments.tensor(values).tensor(other.values));
         }
@@ -225,7 +231,7 @@ final class FlatVector {
      * Returns the float32 values in {@code [from, to)}. On the CPU this is the vector's own memory, which must not be
      * modified and is valid until its manager closes.
      */
-    FloatBuffer slice(long from, long to) {
+    public FloatBuffer slice(long from, long to) {
         check(from, to);
         if (from == to) {
             return FloatBuffer.allocate(0);

@@ -37,7 +37,7 @@ public final class GpuMemory {
      * @param keyWidth most values of a token's keys in a layer
      * @param capsLogits whether the LM head has a soft cap
      */
-    record Layers(
+    public record Layers(
             int count,
             long saved,
             long working,
@@ -52,7 +52,7 @@ public final class GpuMemory {
         static final Widths NONE = new Widths(0, 0, 0, false);
     }
 
-    GpuMemory(TextShape shape, Precision precision, Layers layers) {
+    public GpuMemory(TextShape shape, Precision precision, Layers layers) {
         this(
                 shape,
                 precision,

@@ -4,6 +4,9 @@ import ai.djl.Device;
 import ai.djl.pytorch.engine.PtNDArray;
 import ai.djl.pytorch.engine.PtNDManager;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
 
 /**
  * What a LoRA adapter adds to one matrix, scale B A, in float32 and in native memory. The product is computed whole,

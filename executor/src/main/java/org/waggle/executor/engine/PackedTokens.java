@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * branches, each of which continues a root, as a completion does a shared prompt. A token attends to the earlier tokens
  * of its own row and, in a branch, to the whole root.
  */
-final class PackedTokens {
+public final class PackedTokens {
     private final IntStream.Builder ids = IntStream.builder();
     private final IntStream.Builder positions = IntStream.builder();
     private final List<Row> roots = new ArrayList<>();
@@ -62,7 +62,7 @@ final class PackedTokens {
     }
 
     /** Returns [tokens T, roots R, their padded length P, branches C, their padded length L]. */
-    int[] sizes() {
+    public int[] sizes() {
         return new int[] {size, roots.size(), longest(roots), branches.size(), longest(branches)};
     }
 
@@ -70,7 +70,7 @@ final class PackedTokens {
      * Returns the script's {@code plan}, which concatenates: ids [T]; positions [T]; the packed index for each cell of
      * the padded rows [R, P] and [C, L]; each token's cell [T]; each branch's root [C]; and that root's length [C].
      */
-    int[] plan() {
+    public int[] plan() {
         int[] padded = IntStream.concat(padded(roots), padded(branches)).toArray();
         int[] places = new int[size];
         for (int place = padded.length - 1; place >= 0; place--) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  *
  * <p>Two limits remain, which only an isolated session avoids: see {@link #fewRows} and {@link #attentionClass}.
  */
-final class Padding {
+public final class Padding {
     private static final int MANY_ROWS = 128;
     private static final int ROWS = 4;
     private static final int PROMPT = 16;
@@ -19,20 +19,23 @@ final class Padding {
 
     private Padding() {}
 
-    static int rows(int rows) {
+    /** Rounds a number of rows up to a positive multiple of 4. */
+    public static int rows(int rows) {
         return roundUp(rows, ROWS);
     }
 
-    static int prompt(int length) {
+    /** Rounds a prompt's tokens up to a positive multiple of 16. */
+    public static int prompt(int length) {
         return roundUp(length, PROMPT);
     }
 
     /** Returns the rows of a prefill: {@link #rows}, unless fewer already pass the limit of {@link #fewRows}. */
-    static int prompts(int count, int paddedLength) {
+    public static int prompts(int count, int paddedLength) {
         return Math.max(count, Math.min(rows(count), roundUp(MANY_ROWS, paddedLength) / paddedLength));
     }
 
-    static int cache(int length) {
+    /** Rounds the cached tokens up to a positive multiple of 32. */
+    public static int cache(int length) {
         return roundUp(length, CACHE);
     }
 
@@ -40,7 +43,7 @@ final class Padding {
      * Returns a key that is equal for padded lengths at which attention gives bitwise identical results. A matrix
      * multiplication splits a long sum into blocks whose size depends on the sum's length, zeros included.
      */
-    static int attentionClass(int paddedLength) {
+    public static int attentionClass(int paddedLength) {
         return Math.max(SHORT, paddedLength);
     }
 
@@ -48,14 +51,14 @@ final class Padding {
      * Returns the largest row count up to which oneDNN rounds a model's matrix multiplications identically. It is lower
      * if a matrix has few outputs and many inputs, as the gates of Qwen3.5 do.
      */
-    static int fewRows(ParameterLayout layout) {
+    public static int fewRows(ParameterLayout layout) {
         boolean narrow = layout.parameters().stream()
                 .anyMatch(weight -> weight.isLinear() && weight.rows() < 64 && weight.columns() > 512);
         return narrow ? 16 : 64;
     }
 
     /** Concatenates two arrays into the rows of a [2, n] tensor. */
-    static int[] pairs(int[] first, int[] second) {
+    public static int[] pairs(int[] first, int[] second) {
         int[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);
         return both;

@@ -64,12 +64,12 @@ public final class ParameterLayout {
         }
 
         /** Returns the first extent. */
-        int rows() {
+        public int rows() {
             return shape.get(0);
         }
 
         /** Returns the product of the other extents; 0 for a vector. */
-        long columns() {
+        public long columns() {
             return isMatrix() ? size() / rows() : 0;
         }
     }
@@ -92,12 +92,12 @@ public final class ParameterLayout {
     }
 
     /** Returns the parameters, grouped by the tensor that the scripts use them as. */
-    List<List<Parameter>> groups() {
+    public List<List<Parameter>> groups() {
         return groups;
     }
 
     /** Returns the index of the value head's first group; the number of groups if there is none. */
-    int valueHeadGroup() {
+    public int valueHeadGroup() {
         return (int)
                 groups.stream().takeWhile(group -> !group.get(0).isValueHead()).count();
     }
@@ -108,7 +108,7 @@ public final class ParameterLayout {
     }
 
     /** Returns the number of values in matrices. */
-    long matrixSize() {
+    public long matrixSize() {
         return parameters.stream()
                 .filter(Parameter::isMatrix)
                 .mapToLong(Parameter::size)
@@ -116,7 +116,7 @@ public final class ParameterLayout {
     }
 
     /** Returns (offset, rows, columns) for each tensor of the script's weight list, [n * 3]; a vector has 0 columns. */
-    long[] cuts() {
+    public long[] cuts() {
         return cuts.stream().flatMapToLong(Arrays::stream).toArray();
     }
 

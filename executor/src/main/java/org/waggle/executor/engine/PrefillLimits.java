@@ -1,20 +1,20 @@
 package org.waggle.executor.engine;
 
 /** The sizes into which prompts and appended tokens are cut for a forward pass, which bound its memory. */
-final class PrefillLimits {
+public final class PrefillLimits {
     /** Target number of tokens per forward pass. */
-    static final int CHUNK_TOKENS = 2048;
+    public static final int CHUNK_TOKENS = 2048;
 
     /**
      * Maximum number of tokens in a span of an append. It bounds attention's masks and scores, and is a multiple of
      * delta.py's chunk size.
      */
-    static final int SPAN_TOKENS = 128;
+    public static final int SPAN_TOKENS = 128;
 
     private PrefillLimits() {}
 
     /** Returns how many prompts of a padded length are computed at once. */
-    static int rowsPerPart(int paddedLength) {
+    public static int rowsPerPart(int paddedLength) {
         return Padding.rows(CHUNK_TOKENS / paddedLength);
     }
 
@@ -25,7 +25,7 @@ final class PrefillLimits {
     }
 
     /** Returns a bound on the padded tokens of an append, or of a recurrent layer's padded span, in a session. */
-    static long maxAppendTokens(int slots, int maxLength) {
+    public static long maxAppendTokens(int slots, int maxLength) {
         return Math.min(CHUNK_TOKENS, (long) slots * maxLength + SPAN_TOKENS);
     }
 }

@@ -12,5 +12,5 @@ public record RowPadding(double weight, int stateTokens) {
     public static final RowPadding IGNORED = new RowPadding(0, 0);
 
     /** Blockwise attention pads no activations, so padding only lengthens an index. */
-    static final RowPadding INDEX_ONLY = new RowPadding(1.0 / 32, 0);
+    public static final RowPadding INDEX_ONLY = new RowPadding(1.0 / 32, 0);
 }

@@ -43,7 +43,7 @@ public interface TextShape extends ModelShape, ModelDefinition {
     /** Returns this model with a classification head in place of its LM head. */
     TextShape asClassifier(int outputs);
 
-    /** Returns a small language model with the same kernels and width, for {@link BatchInvarianceCheck}. */
+    /** Returns a small language model with the same kernels and width, for {@code BatchInvarianceCheck}. */
     TextShape probe();
 
     @Override

@@ -81,7 +81,8 @@ public final class TokenBatch {
         return new TokenBatch(this, source, true);
     }
 
-    boolean returnsHiddenStates() {
+    /** Returns whether the scores include the hidden states of the scored tokens. */
+    public boolean returnsHiddenStates() {
         return returnsHiddenStates;
     }
 
@@ -123,17 +124,18 @@ public final class TokenBatch {
         return targets.length;
     }
 
-    List<Family> families() {
+    /** Returns the prompts with their completions, in batch order. */
+    public List<Family> families() {
         return families;
     }
 
     /** Returns the number of computed tokens in the longest sequence. */
-    int longest() {
+    public int longest() {
         return 1 + Arrays.stream(plan, computed(), 2 * computed()).max().orElseThrow();
     }
 
     /** All tokens that the model reads or predicts. */
-    LongStream tokens() {
+    public LongStream tokens() {
         return LongStream.concat(
                 Arrays.stream(plan).limit(computed()).mapToLong(token -> token),
                 Arrays.stream(targets).asLongStream());
@@ -145,17 +147,17 @@ public final class TokenBatch {
     }
 
     /** Returns the packed input; see {@link PackedTokens#plan}. */
-    int[] plan() {
+    public int[] plan() {
         return plan;
     }
 
     /** Returns the packed input's dimensions; see {@link PackedTokens#sizes}. */
-    int[] sizes() {
+    public int[] sizes() {
         return sizes;
     }
 
     /** Returns [2, N]: for each scored token, the packed index of the token that predicts it, and its own id. */
-    int[] selection() {
+    public int[] selection() {
         return Padding.pairs(predictors, targets);
     }
 

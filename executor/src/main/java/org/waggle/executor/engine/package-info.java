@@ -1,6 +1,6 @@
 /**
- * The tensor engine: forward pass, backward pass and generation with a KV cache, in libtorch. No other package uses
- * tensors; inputs and outputs are Java arrays and little-endian bytes.
+ * The tensor engine's interfaces and value types: shapes, policies, parameter layouts, batches and memory estimates.
+ * Its subpackages implement them; code outside passes Java arrays and little-endian bytes, never tensors.
  */
 @NullMarked
 package org.waggle.executor.engine;

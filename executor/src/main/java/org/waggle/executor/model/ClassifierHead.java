@@ -9,11 +9,11 @@ import org.waggle.common.architecture.Head;
 import org.waggle.common.architecture.Network;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.engine.ClassifierConfig;
-import org.waggle.executor.engine.NetworkShape;
 import org.waggle.executor.engine.ParameterLayout;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.config.ClassifierConfig;
+import org.waggle.executor.engine.general.NetworkShape;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.config.ModelConfig;
 import org.waggle.executor.hub.HubDownloader;
 import org.waggle.executor.hub.HubEnvironment;
 import org.waggle.executor.hub.HubId;

@@ -10,7 +10,7 @@ import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.QuantizationConfig;
+import org.waggle.executor.engine.config.QuantizationConfig;
 import org.waggle.executor.hub.HubId;
 
 /**

@@ -11,9 +11,9 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
-import org.waggle.common.recipe.StoredPrompts;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
-import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;
 

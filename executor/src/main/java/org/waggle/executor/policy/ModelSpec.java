@@ -14,10 +14,10 @@ import org.waggle.common.recipe.AdapterRecipe.Lora;
 import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.executor.engine.AdapterLayout;
-import org.waggle.executor.engine.ClassifierConfig;
 import org.waggle.executor.engine.ModelShape;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.config.ClassifierConfig;
 
 /**
  * A model without its weights, small enough to send to every executor.

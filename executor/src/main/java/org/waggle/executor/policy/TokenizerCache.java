@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.prompt.Prompts;
 import org.waggle.executor.tokenizer.EncoderFormat;

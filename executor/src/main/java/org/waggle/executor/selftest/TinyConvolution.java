@@ -13,9 +13,9 @@ import org.waggle.common.data.Precision;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.ModuleDefinition;
-import org.waggle.executor.engine.TensorRows;
-import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
+import org.waggle.executor.engine.loaded.TensorRows;
+import org.waggle.executor.engine.loaded.TorchModule;
 
 /** The output and the gradient of a small convolutional network on a device. On a GPU it needs cuDNN. */
 record TinyConvolution(float[] output, float[] gradient) {

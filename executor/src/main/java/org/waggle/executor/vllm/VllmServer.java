@@ -18,7 +18,7 @@ import java.util.stream.StreamSupport;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.RolloutsRecipe;
-import org.waggle.executor.reward.external.Service;
+import org.waggle.executor.http.Service;
 
 /** The HTTP API of one vLLM server. Every failure is a {@link RunException} that names the server. */
 record VllmServer(String url, RolloutsRecipe.Vllm settings) implements Serializable {

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.DecoderShape;
-import org.waggle.executor.engine.ModelConfig;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.tuned.DecoderShape;
 
 /** Expected values are those of transformers' config classes. */
 class LlamaFamilyTest {

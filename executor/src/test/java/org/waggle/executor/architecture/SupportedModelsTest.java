@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.architecture.Architecture;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.config.ModelConfig;
 
 class SupportedModelsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");

@@ -9,6 +9,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
 import org.waggle.executor.engine.GradientPassProcess.Case;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.general.Networks;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.tuned.DecoderShape;
 
 /** What a gradient pass is said to hold, and what it holds. */
 class ActivationMemoryTest {

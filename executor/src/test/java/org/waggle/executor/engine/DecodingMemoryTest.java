@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.tuned.DecoderShape;
 
 /** What decoding is said to hold. */
 class DecodingMemoryTest {

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.waggle.executor.engine.decoding.GeneratingPolicy;
 
 /** Logits of a sequence against reference values. */
-final class GoldenLogits {
+public final class GoldenLogits {
     private GoldenLogits() {}
 
     /** Log-probabilities of every token at every place are the logits less one number for each place. */
-    static void assertSame(DecoderPolicy policy, int[] ids, float[] logits) {
+    public static void assertSame(GeneratingPolicy policy, int[] ids, float[] logits) {
         int vocabulary = policy.shape().asText().vocabulary();
         List<int[]> everyToken = IntStream.range(0, vocabulary)
                 .mapToObj(token -> new int[] {token})

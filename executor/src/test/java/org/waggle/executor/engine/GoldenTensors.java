@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /** Reference values: the tensors of a safetensors file among the test resources. */
-final class GoldenTensors {
+public final class GoldenTensors {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final JsonNode header;
@@ -24,7 +24,7 @@ final class GoldenTensors {
         data = buffer.position(Long.BYTES + length).slice().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    static GoldenTensors open(String resource) {
+    public static GoldenTensors open(String resource) {
         try {
             return new GoldenTensors(bytes(resource));
         } catch (IOException e) {
@@ -32,11 +32,11 @@ final class GoldenTensors {
         }
     }
 
-    static boolean exists(String resource) {
+    public static boolean exists(String resource) {
         return GoldenTensors.class.getResource("/golden/" + resource) != null;
     }
 
-    static JsonNode json(String resource) {
+    public static JsonNode json(String resource) {
         try {
             return JSON.readTree(bytes(resource));
         } catch (IOException e) {
@@ -44,11 +44,11 @@ final class GoldenTensors {
         }
     }
 
-    static String text(String resource) {
+    public static String text(String resource) {
         return new String(bytes(resource), StandardCharsets.UTF_8);
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return header.has(name);
     }
 
@@ -57,18 +57,18 @@ final class GoldenTensors {
         return header.size() - (header.has("__metadata__") ? 1 : 0);
     }
 
-    int[] shape(String name) {
+    public int[] shape(String name) {
         return JSON.convertValue(header.get(name).get("shape"), int[].class);
     }
 
-    float[] floats(String name) {
+    public float[] floats(String name) {
         ByteBuffer tensor = raw(name);
         float[] values = new float[tensor.remaining() / Float.BYTES];
         tensor.asFloatBuffer().get(values);
         return values;
     }
 
-    int[] longs(String name) {
+    public int[] longs(String name) {
         ByteBuffer tensor = raw(name);
         int[] values = new int[tensor.remaining() / Long.BYTES];
         for (int i = 0; i < values.length; i++) {
@@ -78,7 +78,7 @@ final class GoldenTensors {
     }
 
     /** Little-endian bytes of a tensor. */
-    ByteBuffer raw(String name) {
+    public ByteBuffer raw(String name) {
         JsonNode range = Objects.requireNonNull(header.get(name), name).get("data_offsets");
         int from = range.get(0).intValue();
         return data.slice(from, range.get(1).intValue() - from).order(ByteOrder.LITTLE_ENDIAN);

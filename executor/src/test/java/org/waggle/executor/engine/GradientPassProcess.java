@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.waggle.common.architecture.RopeScaling;
 import org.waggle.common.architecture.RotaryEmbedding;
 import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /** Measures what forward passes keep, in a separate process so that other tests do not affect its memory. */
 final class GradientPassProcess {

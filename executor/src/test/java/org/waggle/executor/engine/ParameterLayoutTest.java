@@ -12,6 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Precision;
 import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.tuned.DecoderLayout;
+import org.waggle.executor.engine.tuned.DecoderShape;
+import org.waggle.executor.engine.tuned.OptionalParameter;
+import org.waggle.executor.engine.tuned.TestPolicies;
 
 /** The flat vector of parameters. */
 class ParameterLayoutTest {
@@ -99,11 +105,11 @@ class ParameterLayoutTest {
 
     @Test
     void missingWeightsAndWeightsOutOfRangeAreRefused() {
-        assertThatThrownBy(() -> DecoderPolicy.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[5])))
+        assertThatThrownBy(() -> TestPolicies.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[5])))
                 .isInstanceOf(RunException.class)
                 .hasMessage("Cannot open the policy: its source gave 5 values (must be 1256)");
         assertThatThrownBy(
-                        () -> DecoderPolicy.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[1257])))
+                        () -> TestPolicies.open(UNTIED, TestPolicies.ONE_THREAD, TestPolicies.source(new float[1257])))
                 .isInstanceOf(RunException.class)
                 .hasMessageContaining("Invalid range: [0, 1257)");
     }

@@ -15,12 +15,12 @@ import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.executor.engine.Activations;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.RowPadding;
-import org.waggle.executor.engine.ScriptArguments;
 import org.waggle.executor.engine.SequenceCost;
 import org.waggle.executor.engine.TextShape;
 import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.config.ScriptArguments;
 
 class MicroBatchesTest {
     /** An item with one sequence for each length, all after a prompt of two tokens that its family shares. */

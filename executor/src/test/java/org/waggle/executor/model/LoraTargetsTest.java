@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.waggle.executor.engine.ModelConfig;
 import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.config.ModelConfig;
 
 class LoraTargetsTest {
     private static LoraTargets of(String type) {

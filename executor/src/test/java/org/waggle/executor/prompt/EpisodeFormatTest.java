@@ -14,7 +14,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.ToolCall;
 import org.waggle.common.episode.Chats;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.recipe.StoredPrompts;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 class EpisodeFormatTest {

@@ -29,7 +29,7 @@ import org.waggle.common.recipe.PromptRecipe;
 import org.waggle.common.spi.CompletionReward;
 import org.waggle.executor.Examples;
 import org.waggle.executor.composer.WeightedSum;
-import org.waggle.executor.engine.DecoderShape;
+import org.waggle.executor.engine.tuned.DecoderShape;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.prompt.ChatTemplate;

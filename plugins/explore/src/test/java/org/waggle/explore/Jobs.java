@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.waggle.common.data.Seed;
-import org.waggle.common.recipe.JobRecipes;
+import org.waggle.common.recipe.resolve.JobRecipes;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Job;
 

@@ -1,8 +1,8 @@
 package org.waggle.research;
 
 import java.util.Map;
-import org.waggle.common.recipe.RecipeReader;
-import org.waggle.common.recipe.ResolutionContext;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Reward;
 import org.waggle.executor.BuiltinPlugin;

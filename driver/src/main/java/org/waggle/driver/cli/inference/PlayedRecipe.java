@@ -2,8 +2,8 @@ package org.waggle.driver.cli.inference;
 
 import java.util.stream.Stream;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.RecipeKeys;
-import org.waggle.common.recipe.RecipeReader;
+import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.driver.cli.option.ModelOptions;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;

@@ -1,7 +1,7 @@
 package org.waggle.driver.cli.option;
 
 import java.util.OptionalInt;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import picocli.CommandLine.Option;
 
 /** The {@code --gpu} option, which selects the compute device. */

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.LocalFiles;
 import org.waggle.common.storage.Storage;
 

@@ -13,7 +13,7 @@ import org.waggle.driver.resolve.LazySpark;
 import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.driver.spark.SparkSessions;
 import org.waggle.driver.spark.TaskGpus;
-import org.waggle.executor.engine.Libtorch;
+import org.waggle.executor.engine.runtime.Libtorch;
 import org.waggle.executor.hub.HubEnvironment;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

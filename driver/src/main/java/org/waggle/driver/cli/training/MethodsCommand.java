@@ -2,7 +2,7 @@ package org.waggle.driver.cli.training;
 
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.recipe.MethodReference;
+import org.waggle.common.recipe.catalog.MethodReference;
 import org.waggle.driver.cli.option.RecipeOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.Interval;
-import org.waggle.common.recipe.Setting;
+import org.waggle.common.recipe.resolve.Setting;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.common.recipe.Recipe;
-import org.waggle.common.recipe.RecipeSecrets;
+import org.waggle.common.recipe.yaml.RecipeSecrets;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.check.DataCheck;
 import org.waggle.driver.check.RunPlan;

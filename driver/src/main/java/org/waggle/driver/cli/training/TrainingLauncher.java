@@ -1,6 +1,5 @@
 package org.waggle.driver.cli.training;
 
-import org.waggle.common.recipe.ReplicasOverride;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -9,10 +8,11 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.waggle.common.checkpoint.Lease;
 import org.waggle.common.checkpoint.RunFolder;
-import org.waggle.common.recipe.FormerDefaults;
 import org.waggle.common.recipe.RawRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.StateReplicas;
+import org.waggle.common.recipe.resolve.FormerDefaults;
+import org.waggle.common.recipe.resolve.ReplicasOverride;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.cli.option.RecipeOptions;
 import org.waggle.driver.cli.option.RecipeText;

@@ -9,7 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.jspecify.annotations.Nullable;
-import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.dataset.reader.FileRecords;
 import org.waggle.driver.dataset.reader.LineDecoder;

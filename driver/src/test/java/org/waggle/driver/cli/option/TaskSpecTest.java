@@ -3,8 +3,8 @@ package org.waggle.driver.cli.option;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.waggle.common.recipe.RecipeReader;
 import org.waggle.common.recipe.TaskRecipe;
+import org.waggle.common.recipe.resolve.RecipeReader;
 
 class TaskSpecTest {
     private static TaskRecipe read(String spec) {

@@ -8,7 +8,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.checkpoint.RunFolder;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.common.recipe.StoredPrompts;
+import org.waggle.common.recipe.resolve.StoredPrompts;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;

@@ -2,6 +2,9 @@ package org.waggle.executor.reward.external;
 
 import java.util.List;
 import org.waggle.common.spi.Component;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.WorkerProgram;
 
 /** A part of a {@link org.waggle.common.spi.Job} that calls the user's Python code through a {@link PythonAdapter}. */
 public interface AdaptedPython extends PythonComponent {

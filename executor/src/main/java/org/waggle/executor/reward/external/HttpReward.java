@@ -10,6 +10,8 @@ import org.waggle.common.data.Shorthand;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.http.Service;
+import org.waggle.executor.python.WorkerMessages;
 
 /**
  * A reward computed by an HTTP server. Each group is one POST of {@code {"prompts": […], "completions": […], "answer":

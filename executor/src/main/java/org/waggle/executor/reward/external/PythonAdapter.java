@@ -7,6 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.waggle.common.architecture.Script;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.python.PythonCalls;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.WorkerMessages;
+import org.waggle.executor.python.WorkerProgram;
 
 /**
  * A plugin's own calling convention for the user's Python code. Its script runs in the worker and defines

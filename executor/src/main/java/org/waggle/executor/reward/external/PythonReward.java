@@ -16,6 +16,11 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.ResourceFiles;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.python.LocalImports;
+import org.waggle.executor.python.PythonCalls;
+import org.waggle.executor.python.PythonImports;
+import org.waggle.executor.python.PythonProcess;
+import org.waggle.executor.python.WorkerMessages;
 
 /**
  * A reward function in a Python file. Each executor runs it in a subprocess, which starts on first use and restarts

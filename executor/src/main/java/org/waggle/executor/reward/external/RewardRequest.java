@@ -14,7 +14,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Encodes a group as JSON for external rewards: {@code prompts}, {@code completions}, and a list for each column. */
-final class RewardRequest {
+public final class RewardRequest {
     private static final String PROMPTS = "prompts";
     private static final String COMPLETIONS = "completions";
     private static final String OUTPUTS = "outputs";
@@ -77,7 +77,7 @@ final class RewardRequest {
     }
 
     /** Returns a problem's columns in the layout of a reward request, as single-element lists. */
-    static ObjectNode row(Problem problem) {
+    public static ObjectNode row(Problem problem) {
         ObjectNode row = JsonNodeFactory.instance.objectNode();
         row.put("row", problem.extra().getOrDefault(ReservedExtra.ROW, "{}"));
         ObjectNode text = row.putObject("text");

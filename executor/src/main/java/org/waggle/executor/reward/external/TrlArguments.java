@@ -16,10 +16,12 @@ import org.waggle.common.episode.Chats;
 import org.waggle.common.episode.Trajectory;
 import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.python.ToolNotes;
+import org.waggle.executor.python.WorkerMessages;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Prompts and completions in the form that TRL passes to the user's code. */
-final class TrlArguments {
+public final class TrlArguments {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private final TrlReward.Messages form;
@@ -108,7 +110,7 @@ final class TrlArguments {
     }
 
     /** Returns a problem's prompt as the dataset has it: text or a list of messages. */
-    static JsonNode prompt(Problem problem) {
+    public static JsonNode prompt(Problem problem) {
         boolean isChat = ReservedExtra.json(problem, ReservedExtra.ROW)
                 .path("conversational")
                 .asBoolean(!problem.chat().isEmpty());

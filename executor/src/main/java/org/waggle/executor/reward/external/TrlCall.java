@@ -18,10 +18,14 @@ import org.waggle.common.episode.TrlDifference;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
 import org.waggle.common.storage.Json;
+import org.waggle.executor.python.InstanceRelay;
+import org.waggle.executor.python.PythonProcess;
+import org.waggle.executor.python.WorkerMessages;
+import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Scores a group with a {@link TrlReward} at one step: builds the worker's request and reads its response. */
-record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) implements Reward {
+public record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) implements Reward {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String ANSWER = "answer";
     private static final int CONCURRENT_ASYNC_GROUPS = 32;
@@ -60,7 +64,7 @@ record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) impl
      *
      * @return for each completion, the entry of its {@code extra} that {@link #score} will return the result from
      */
-    List<Map<String, String>> precomputed(
+    public List<Map<String, String>> precomputed(
             Group group, Seed seed, Set<String> optionalColumns, List<InstanceRelay.Instance> episodes) {
         return results(group, request(group, seed, optionalColumns).set("episodes", Json.tree(episodes))).stream()
                 .map(result -> Map.of(resultKey(), result.toString()))
@@ -72,7 +76,7 @@ record TrlCall(TrlReward reward, WorkerProgram program, TrainerState state) impl
     }
 
     /** Returns whether the function is a coroutine function; the first call loads it. */
-    boolean isAsync() {
+    public boolean isAsync() {
         return program.calls()
                 .isAsync(
                         reward.function(),

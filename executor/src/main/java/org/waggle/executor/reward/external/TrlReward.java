@@ -13,6 +13,9 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.PythonComponent;
+import org.waggle.executor.python.WorkerProgram;
 
 /**
  * A reward function as TRL's {@code GRPOTrainer} calls it, except that one call scores one group. A run {@link #bind

@@ -3,8 +3,8 @@ package org.waggle.executor.reward.judge;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import org.waggle.executor.http.Service;
 import org.waggle.executor.prompt.Transcript;
-import org.waggle.executor.reward.external.Service;
 
 /**
  * A response of OpenAI's chat completions API.

@@ -26,10 +26,10 @@ import org.waggle.common.spi.GeneratingReward;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.executor.http.Service;
 import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.inference.Prompting;
-import org.waggle.executor.reward.external.Service;
 
 /**
  * An LLM judge, whose response ends with a verdict line. With {@code n} parseable votes v, the score is {@code (v₁ + …

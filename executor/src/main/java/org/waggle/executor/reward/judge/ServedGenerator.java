@@ -16,7 +16,7 @@ import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.executor.guard.Background;
-import org.waggle.executor.reward.external.Service;
+import org.waggle.executor.http.Service;
 
 /**
  * A model served by OpenAI's chat completions API, which vLLM, SGLang, llama.cpp and Ollama also implement. Each

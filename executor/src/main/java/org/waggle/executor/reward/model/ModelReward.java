@@ -21,7 +21,7 @@ import org.waggle.common.recipe.NameOrIndex;
 import org.waggle.common.recipe.Quantization;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.StepContext;
-import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.inference.JudgeModel;
 import org.waggle.executor.inference.ModelJudge;
 import org.waggle.executor.inference.Prompting;

@@ -10,7 +10,7 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Remark;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.TrainingSequence;
-import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.gradient.CompletionEncoder;
 import org.waggle.executor.gradient.ReasoningSteps;
 import org.waggle.executor.gradient.SequenceValues;

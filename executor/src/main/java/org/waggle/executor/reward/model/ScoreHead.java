@@ -6,7 +6,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.ClassifierConfig;
+import org.waggle.executor.engine.config.ClassifierConfig;
 import org.waggle.executor.policy.ModelSpec;
 import org.waggle.executor.reward.model.ModelReward.Heads;
 import org.waggle.executor.reward.model.ModelReward.Output;

@@ -30,6 +30,8 @@ import org.waggle.executor.composer.Gated;
 import org.waggle.executor.composer.WeightedSum;
 import org.waggle.executor.evaluator.Greedy;
 import org.waggle.executor.guard.Guarded;
+import org.waggle.executor.python.PythonCode;
+import org.waggle.executor.python.WorkerProgram;
 import org.waggle.executor.reward.Inverted;
 import org.waggle.executor.reward.math.MathAnswer;
 import org.waggle.executor.score.ChannelWorker;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Job;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.explore.nap.CandidatePoints.Evaluation;
 import org.waggle.explore.nap.Loss.Example;
 import org.waggle.explore.nap.Optimizer.Decision;

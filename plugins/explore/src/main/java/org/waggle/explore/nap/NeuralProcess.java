@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.explore.network.LinearLayers;
 import org.waggle.explore.network.LinearLayers.Layer;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
-import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.explore.nap.Nap.Acquisition;
 
 /**

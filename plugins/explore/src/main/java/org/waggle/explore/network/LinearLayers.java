@@ -12,10 +12,10 @@ import org.waggle.common.architecture.Script;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.data.Seed;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.ModuleDefinition;
 import org.waggle.executor.engine.ParameterLayout;
-import org.waggle.executor.engine.TensorRows;
-import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
+import org.waggle.executor.engine.loaded.TensorRows;
+import org.waggle.executor.engine.loaded.TorchModule;
 
 /** A TorchScript network of linear layers. It computes on one CPU thread, so its results depend on no setting. */
 public record LinearLayers(ModuleDefinition definition) implements Serializable {

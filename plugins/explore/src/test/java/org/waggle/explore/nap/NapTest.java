@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Job;
-import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.explore.Jobs;
 import org.waggle.explore.nap.CandidatePoints.Evaluation;
 import org.waggle.explore.nap.Loss.Example;

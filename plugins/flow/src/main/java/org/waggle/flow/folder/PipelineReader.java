@@ -9,7 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.PromptRecipe;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.ModelSpec;

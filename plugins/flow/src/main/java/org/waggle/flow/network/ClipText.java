@@ -5,8 +5,8 @@ import java.util.stream.IntStream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.failure.RunException;
-import org.waggle.executor.engine.ModuleDefinition;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /**

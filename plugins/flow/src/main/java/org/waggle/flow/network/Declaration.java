@@ -11,7 +11,7 @@ import org.waggle.common.architecture.Script;
 import org.waggle.common.architecture.Weight;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.storage.Json;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /** Collects a network's weights and settings, under the names that diffusers and transformers give them. */
 final class Declaration {

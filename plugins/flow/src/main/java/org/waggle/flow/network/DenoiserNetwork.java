@@ -1,7 +1,7 @@
 package org.waggle.flow.network;
 
 import java.io.Serializable;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /**
  * The network that is trained. Its script takes latents, timesteps, and the output of each text encoder.

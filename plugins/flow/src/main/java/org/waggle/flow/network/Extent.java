@@ -4,7 +4,7 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.List;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.TensorRows;
 
 /** The shape of a latent or an image. */
 public record Extent(int channels, int height, int width) implements Serializable {

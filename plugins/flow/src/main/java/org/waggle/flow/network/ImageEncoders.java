@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /** The networks of image rewards. Their scripts take images in [0, 1] of any size. */
 public final class ImageEncoders {

@@ -15,8 +15,8 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
-import org.waggle.executor.engine.ModuleDefinition;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.model.ModelFolder;
 
 /**

@@ -4,8 +4,8 @@ import java.util.function.LongToDoubleFunction;
 import java.util.regex.Pattern;
 import org.waggle.common.architecture.Weight.Role;
 import org.waggle.common.data.Seed;
-import org.waggle.executor.engine.ModuleDefinition;
 import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 import org.waggle.executor.policy.InitialWeights;
 
 /**

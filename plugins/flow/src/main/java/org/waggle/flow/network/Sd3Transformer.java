@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Weight.Role;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /** diffusers' {@code SD3Transformer2DModel}, including the QK norm and dual attention of Stable Diffusion 3.5. */
 public final class Sd3Transformer {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.waggle.common.architecture.ConfigNode;
-import org.waggle.executor.engine.ModuleDefinition;
+import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /**
  * diffusers' {@code AutoencoderKL}.

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.flow.denoise.DenoiserInput;
 import org.waggle.flow.schedule.Vectors;
 

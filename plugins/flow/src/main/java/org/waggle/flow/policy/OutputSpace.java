@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
 import org.waggle.executor.engine.ComputeSettings;
-import org.waggle.executor.engine.TensorRows;
+import org.waggle.executor.engine.loaded.TensorRows;
 import org.waggle.flow.denoise.Codec;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.network.Extent;

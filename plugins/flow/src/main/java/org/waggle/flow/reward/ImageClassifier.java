@@ -21,7 +21,7 @@ import org.waggle.common.storage.Storage;
 import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.NativeModel;
-import org.waggle.executor.engine.TorchModule;
+import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.flow.folder.ImageModelFormat;
 import org.waggle.flow.image.Image;

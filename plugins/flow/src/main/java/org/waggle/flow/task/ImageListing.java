@@ -15,7 +15,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.RunException;
-import org.waggle.common.recipe.RecipeEncoding;
+import org.waggle.common.recipe.yaml.RecipeEncoding;
 import org.waggle.common.storage.Json;
 import org.waggle.common.storage.Storage;
 import org.waggle.executor.model.ModelHost;

@@ -13,7 +13,7 @@ import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.ServerEnvironment;
-import org.waggle.executor.reward.external.Service;
+import org.waggle.executor.http.Service;
 import org.waggle.remote.ServerFailures;
 
 /** The tools of a Model Context Protocol server, over stdio or Streamable HTTP. */

@@ -16,7 +16,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.ServerEnvironment;
-import org.waggle.executor.reward.external.Service;
+import org.waggle.executor.http.Service;
 import org.waggle.executor.tokenizer.ReservedExtra;
 import org.waggle.remote.ServerFailures;
 

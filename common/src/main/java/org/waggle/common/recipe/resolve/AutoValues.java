@@ -1,0 +1,278 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.data.Split;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
+import org.waggle.common.recipe.resolve.ResolutionContext.Cluster;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.spi.Evaluator;
+import org.waggle.common.spi.Task;
+
+/**
+ * Resolves {@code auto} keys from the rest of the recipe, the cluster, the model or the data.
+ *
+ * @param recipe the partly resolved YAML tree
+ * @param schema the known components
+ * @param records parses resolved subtrees
+ * @param around information about the cluster, models and data
+ */
+record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, ResolutionContext around) {
+    private static final int CORES_OF_A_LANE = 8;
+    private static final long PARAMETERS_OF_A_SHARD = 16_000_000;
+    private static final double HELD_OUT_SHARE = 0.05;
+
+    /** Returns the key's resolved value, or empty if the user must set it. */
+    Optional<YamlNode> of(Undecided key) {
+        TrainingChoices training = new TrainingChoices(this, key);
+        return switch (key.choice()) {
+            case MODEL -> only(names("models")).map(name -> text(name, key));
+            case REWARD -> only(channels(key)).map(name -> text(name, key));
+            case WEIGHTS -> Optional.of(weights(key));
+            case TRAINED_WEIGHTS -> trainedWeights().or(() -> Optional.of(weights(key)));
+            case FORMAT -> path(key).map(path -> plain(aroundData().format(path), key));
+            case COLUMNS -> columns(key);
+            case HELD_OUT -> Optional.of(heldOut(key));
+            case PROMPTS -> path(key).map(path -> prompts(path, key));
+            case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
+            case LANES -> Optional.of(plain(cluster().executors() * lanesOfAnExecutor(), key));
+            case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesOfAnExecutor()), key));
+            case SHARDS -> Optional.of(plain(shards(), key));
+            case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
+            case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
+            case VERDICT ->
+                Optional.of(training.verdict().orElse(plain(training.argument().orElse("yes-no"), key)));
+            case MIN_REWARD -> Optional.of(plain(training.minReward(), key));
+            case RELATIVE_THRESHOLD -> Optional.of(plain(training.relativeThreshold(), key));
+            case KL_COEFFICIENT -> Optional.of(plain(training.klCoefficient(), key));
+            case VALUE_LEARNING_RATE -> Optional.of(plain(training.valueLearningRate(), key));
+            case REFERENCE -> Optional.of(plain(training.reference(), key));
+            case CORRECTION -> Optional.of(training.isStaleWithOneUpdate() ? truncated(key) : plain("none", key));
+            case LEARNING_RATE -> Optional.of(plain(training.learningRate(), key));
+            case EVALUATORS -> Optional.of(evaluators(key));
+            case BEST -> Optional.of(text(best(), key));
+        };
+    }
+
+    private static YamlNode truncated(Undecided key) {
+        YamlNode.Mapping correction = ShortForms.map("type", plain("truncated", key));
+        correction.values().put("threshold", plain(2, key));
+        return correction;
+    }
+
+    private static Optional<String> only(List<String> known) {
+        return known.size() == 1 ? Optional.of(known.get(0)) : Optional.empty();
+    }
+
+    List<String> names(String key) {
+        return node(key).map(YamlPath::children).orElse(List.of());
+    }
+
+    /** Returns the reward channels of the key's phase if it has its own, else the recipe's. */
+    private List<String> channels(Undecided key) {
+        String phase = phase(key);
+        List<String> own = phase.isEmpty() ? List.of() : names(phase + ".rewards");
+        return own.isEmpty() ? names("rewards") : own;
+    }
+
+    /** Returns the {@code path} of the component that contains the key. */
+    private static Optional<String> path(Undecided key) {
+        return key.record().values().get("path") instanceof YamlNode.Scalar path && !path.missing()
+                ? Optional.of(path.text())
+                : Optional.empty();
+    }
+
+    private Optional<YamlNode> loraTargets(Undecided key, String selection) {
+        return at(key.path().replaceFirst("adapter\\.targets$", "path"))
+                .map(around::checkpoint)
+                .map(model -> model.loraTargets().apply(selection))
+                .map(names ->
+                        names.stream().<YamlNode>map(name -> text(name, key)).toList())
+                .map(names -> new YamlNode.Items(new ArrayList<>(names), place(key)));
+    }
+
+    private YamlNode weights(Undecided key) {
+        if (channels(key).isEmpty()) {
+            throw RunException.input(
+                    "Missing value: rewards (%s needs at least one, such as rewards: math)", key.path());
+        }
+        Map<String, YamlNode> weights = new LinkedHashMap<>();
+        channels(key).forEach(name -> weights.put(name, plain(1, key)));
+        return new YamlNode.Mapping(weights, place(key));
+    }
+
+    private Optional<YamlNode> trainedWeights() {
+        int phases = node("phases").orElse(null) instanceof YamlNode.Items all
+                ? all.items().size()
+                : 1;
+        String last = "phases[%d]".formatted(phases - 1);
+        return node(last + ".composer.weights")
+                .filter(weights -> names(last + ".rewards").isEmpty())
+                .map(YamlNode::copy);
+    }
+
+    /** Infers the column mapping of files, a table or a rollout query; empty if no source is set. */
+    private Optional<YamlNode> columns(Undecided key) {
+        Optional<Map<String, String>> found = path(key).map(path -> aroundData().columns(path, said("format", key)));
+        if (found.isEmpty() && key.record().values().containsKey("sql")) {
+            found = Optional.of(columnsOfRows(said("sql", key), key));
+        }
+        return found.map(roles -> {
+            Map<String, YamlNode> columns = new LinkedHashMap<>();
+            roles.forEach((role, column) -> columns.put(role, text(column, key)));
+            return new YamlNode.Mapping(columns, place(key));
+        });
+    }
+
+    private ResolutionContext aroundData() {
+        return around.forModels(names("models").stream()
+                .flatMap(name -> at("models." + name + ".path").stream())
+                .toList());
+    }
+
+    private YamlNode heldOut(Undecided key) {
+        Optional<String> folder = path(key).filter(path -> around.hasHeldOutSplit(path, said("format", key)));
+        if (folder.isEmpty()) {
+            boolean isTiny = path(key).stream()
+                    .flatMapToLong(path -> around.rows(path, said("format", key)).stream())
+                    .anyMatch(rows -> rows * HELD_OUT_SHARE < 1);
+            return plain(isTiny ? "0" : HELD_OUT_SHARE, key);
+        }
+        YamlNode.Mapping files = ShortForms.map("type", plain("files", key));
+        files.values().put("path", text(folder.get(), key));
+        return files;
+    }
+
+    private Map<String, String> columnsOfRows(String sql, Undecided key) {
+        if (!key.record().values().containsKey("name")) {
+            return around.columnsOfSamples(sql);
+        }
+        boolean isNamed = said("name", key).isBlank() != sql.isBlank();
+        // Setting both or neither of name and sql is rejected later, when the record is read.
+        return isNamed ? aroundData().columnsOfTable(said("name", key), sql) : Map.of();
+    }
+
+    private static String said(String other, Undecided key) {
+        return key.record().values().get(other) instanceof YamlNode.Scalar said ? said.text() : "";
+    }
+
+    private Cluster cluster() {
+        return around.cluster();
+    }
+
+    private int lanesOfAnExecutor() {
+        return cluster().hasGpus() ? 1 : Math.max(1, cluster().cores() / CORES_OF_A_LANE);
+    }
+
+    private long shards() {
+        long largest = names("models").stream()
+                .map(name -> "models." + name)
+                // An adapter has about 1% of the model's parameters.
+                .mapToLong(model -> isAdapted(model) ? parameters(model) / 100 : parameters(model))
+                .max()
+                .orElse(0);
+        return Math.max(1, (largest + PARAMETERS_OF_A_SHARD - 1) / PARAMETERS_OF_A_SHARD);
+    }
+
+    /** Returns a model's parameter count, or 0 if it has no path. */
+    long parameters(String model) {
+        return at(model + ".path")
+                .map(path -> around.checkpoint(path).parameters())
+                .orElse(0L);
+    }
+
+    /** Returns the path of the phase that contains a key, such as {@code phases[0]}. */
+    static String phase(Undecided key) {
+        return key.path().substring(0, Math.max(0, key.path().indexOf(']') + 1));
+    }
+
+    /** Returns the recipe path of a phase's model, resolving a copy to its original. */
+    String model(String phase) {
+        String own = "models." + at(phase + ".model").orElse("");
+        return at(own + ".model").map(original -> "models." + original).orElse(own);
+    }
+
+    boolean isAdapted(String model) {
+        return at(model + ".adapter.type").filter(type -> !type.equals("none")).isPresent()
+                || at(model + ".path")
+                        .filter(path -> around.checkpoint(path).isAdapter())
+                        .isPresent();
+    }
+
+    private YamlNode evaluators(Undecided key) {
+        Map<String, YamlNode> evaluators = new LinkedHashMap<>();
+        List<String> rewards = names("rewards");
+        Optional<String> usual = schema.usual(Evaluator.class);
+        if (usual.isPresent() && isAnyHeldOut()) {
+            for (String reward : rewards) {
+                YamlNode.Mapping evaluator = ShortForms.map("type", plain(usual.get(), key));
+                evaluator.values().put("channel", text(reward, key));
+                evaluators.put(rewards.size() == 1 ? "held-out" : "held-out-" + reward, evaluator);
+            }
+        }
+        return new YamlNode.Mapping(evaluators, place(key));
+    }
+
+    private boolean isAnyHeldOut() {
+        return node("task")
+                .filter(task -> ((Task) records.read(Task.class, task, "task")).size(Split.HELD_OUT) > 0)
+                .isPresent();
+    }
+
+    private String best() {
+        List<String> evaluators = names("evaluators").stream().sorted().toList();
+        if (evaluators.isEmpty()) {
+            return "";
+        }
+        String path = "evaluators." + evaluators.get(0);
+        Evaluator first = (Evaluator) records.read(Evaluator.class, node(path).orElseThrow(), path);
+        return evaluators.get(0) + "/" + first.metrics().first();
+    }
+
+    /** Returns whether the recipe left a key to this class. */
+    boolean wasDecided(String path) {
+        return node(path)
+                .filter(value -> value.place().equals("auto of " + path))
+                .isPresent();
+    }
+
+    Optional<YamlNode> node(String path) {
+        return YamlPath.parse(path).flatMap(steps -> steps.in(recipe));
+    }
+
+    Optional<String> at(String path) {
+        return node(path)
+                .flatMap(node -> node instanceof YamlNode.Scalar value && !value.missing()
+                        ? Optional.of(value.text())
+                        : Optional.empty());
+    }
+
+    private YamlNode prompts(String model, Undecided key) {
+        boolean hasOwnTemplate = key.record().values().get("chat-template") instanceof YamlNode.Scalar template
+                && !template.missing()
+                && !template.text().isEmpty();
+        return around.guidance(model)
+                .flatMap(saved -> YamlPath.child(RecipeReader.parsed(model, StoredPrompts.write(saved)), "prompts"))
+                .orElseGet(() ->
+                        plain(hasOwnTemplate || around.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
+    }
+
+    private static YamlNode.Scalar plain(Object value, Undecided key) {
+        return new YamlNode.Scalar(value.toString(), false, place(key));
+    }
+
+    private static YamlNode.Scalar text(String text, Undecided key) {
+        return new YamlNode.Scalar(text, true, place(key));
+    }
+
+    private static String place(Undecided key) {
+        return "auto of " + key.path();
+    }
+}

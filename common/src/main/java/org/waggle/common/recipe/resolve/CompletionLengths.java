@@ -1,0 +1,64 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.waggle.common.recipe.yaml.ScalarReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+
+/**
+ * Adjusts {@code max-tokens} of the samplers and evaluators of a completed recipe, including evaluators that were added
+ * by default.
+ *
+ * @param recipe reads the recipe
+ * @param requested the value of {@link Setting#MAX_TOKENS}; without it, a default is capped at half the context length
+ */
+record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
+    private static final String KEY = "max-tokens";
+
+    void adjust() {
+        for (int i = 0; i < recipe.names("phases").size(); i++) {
+            adjust("phases[" + i + "].sampler");
+        }
+        adjust("evaluators");
+    }
+
+    private void adjust(String path) {
+        if (recipe.node(path).orElse(null) instanceof YamlNode.Mapping mapping) {
+            if (mapping.values().get(KEY) instanceof YamlNode.Scalar length && !SettingOverrides.isFromSet(length)) {
+                mapping.values().put(KEY, requested.orElseGet(() -> capped(length, path + "." + KEY)));
+            }
+            mapping.values().keySet().forEach(key -> adjust(path + "." + key));
+        }
+    }
+
+    private YamlNode capped(YamlNode.Scalar length, String path) {
+        if (!length.place().equals("default of " + KEY)) {
+            return length;
+        }
+        int cap = Math.max(1, defaultTokens().orElse(Integer.MAX_VALUE));
+        if ((Integer) ScalarReader.read(int.class, length, path) <= cap) {
+            return length;
+        }
+        recipe.around().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
+        return new YamlNode.Scalar(String.valueOf(cap), false, "auto of " + path);
+    }
+
+    /** The shortest among the recipe's models. */
+    private OptionalInt defaultTokens() {
+        return recipe.names("models").stream()
+                .flatMapToInt(name -> defaultTokens("models." + name))
+                .min();
+    }
+
+    private IntStream defaultTokens(String model) {
+        String positions = model + ".max-positions";
+        return recipe
+                .at(model + ".path")
+                .map(path -> recipe.around().checkpoint(path).defaultTokens())
+                .or(() ->
+                        recipe.node(positions).map(node -> (Integer) ScalarReader.read(int.class, node, positions) / 2))
+                .stream()
+                .mapToInt(Integer::intValue);
+    }
+}

@@ -1,0 +1,118 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Records;
+import org.waggle.common.recipe.FormerDefault;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+import org.waggle.common.spi.ComponentRegistry;
+
+/**
+ * Lets a recipe that was resolved with today's defaults resume a run that was resolved with earlier ones. Keys declare
+ * their earlier values with {@link Later} or {@link FormerDefault}.
+ */
+public final class FormerDefaults {
+    private final Consumer<String> log;
+
+    private FormerDefaults(Consumer<String> log) {
+        this.log = log;
+    }
+
+    /**
+     * Returns the given recipe, with the stored value wherever it has today's default and the run has the former one.
+     *
+     * @param storedYaml the text that {@code stored} was read from
+     * @param log receives a line for each such key
+     */
+    public static Recipe resuming(Recipe given, Recipe stored, String storedYaml, Consumer<String> log) {
+        YamlNode root = RecipeReader.parsed("the stored recipe", storedYaml);
+        return (Recipe) new FormerDefaults(log).merge(given, stored, root, "");
+    }
+
+    /** Returns whether each key of a record of scalars has its default, today's or the former one. */
+    public static boolean areAllDefaults(Record settings) {
+        return RecipeSchema.keys(settings.getClass()).stream()
+                .allMatch(key -> has(settings, key, key.otherwise()) || has(settings, key, key.formerDefault()));
+    }
+
+    private Object merge(Object given, Object stored, YamlNode written, String path) {
+        if (given.equals(stored)) {
+            return given;
+        }
+        if (given instanceof Map<?, ?> map && stored instanceof Map<?, ?> old) {
+            Map<Object, Object> merged = new TreeMap<>(map);
+            old.forEach((name, was) -> merged.computeIfPresent(
+                    name, (any, value) -> mergeChild(value, was, written, path, name.toString())));
+            return merged;
+        }
+        if (given instanceof List<?> list && stored instanceof List<?> old && list.size() == old.size()) {
+            return IntStream.range(0, list.size())
+                    .mapToObj(i -> mergeChild(list.get(i), old.get(i), written, path, "[" + i + "]"))
+                    .toList();
+        }
+        if (given instanceof Record record && given.getClass() == stored.getClass()) {
+            return Records.with(
+                    record,
+                    RecipeSchema.keys(record.getClass()).stream()
+                            .map(key -> mergeKey(key, given, stored, written, path))
+                            .toList());
+        }
+        return given;
+    }
+
+    private Object mergeKey(RecipeSchema.Key key, Object given, Object stored, YamlNode written, String path) {
+        Optional<YamlNode> former = defaultOfItsTime(key, written);
+        if (has(stored, key, former) && has(given, key, key.otherwise())) {
+            log.accept("hint: the run keeps %s: %s, which was the default of an earlier release"
+                    .formatted(RecordReader.below(path, key.name()), shown(former.orElseThrow())));
+            return key.of(stored);
+        }
+        return mergeChild(key.of(given), key.of(stored), written, path, key.name());
+    }
+
+    private static String shown(YamlNode value) {
+        return value instanceof YamlNode.Mapping mapping
+                ? mapping.values().entrySet().stream()
+                        .map(entry -> entry.getKey() + ": " + entry.getValue().shown())
+                        .collect(Collectors.joining(", ", "{", "}"))
+                : value.shown();
+    }
+
+    private Object mergeChild(Object given, Object stored, YamlNode parent, String path, String step) {
+        String below = step.startsWith("[") ? path + step : RecordReader.below(path, step);
+        return YamlPath.child(parent, step)
+                .map(written -> merge(given, stored, written, below))
+                .orElse(given);
+    }
+
+    /** Returns the default that a stored record may have been resolved with, unless that is today's. */
+    private static Optional<YamlNode> defaultOfItsTime(RecipeSchema.Key key, YamlNode written) {
+        if (YamlPath.child(written, key.name()).isEmpty()) {
+            return key.unwritten().isEmpty() ? key.ifLacking() : Optional.empty();
+        }
+        return key.formerDefault()
+                .filter(any -> YamlPath.child(
+                                written,
+                                key.component()
+                                        .getAnnotation(FormerDefault.class)
+                                        .until())
+                        .isEmpty());
+    }
+
+    private static boolean has(Object record, RecipeSchema.Key key, Optional<YamlNode> value) {
+        RecordReader reader = new RecordReader(new RecipeSchema(new ComponentRegistry()));
+        return value.map(node -> reader.read(key.component().getGenericType(), node, key.name()))
+                .filter(key.of(record)::equals)
+                .isPresent();
+    }
+}

@@ -1,0 +1,67 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.Optional;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.RawRecipe;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.ScalarReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+
+/**
+ * Replaces the defaults of a completed short recipe that another key makes pointless. Values that the user gave stay.
+ * It runs after {@link RawRecipe} is taken, so an earlier release's command still resumes its run.
+ */
+record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
+    void apply() {
+        boolean needsMetric = text(root, "checkpoints.result").equals("best");
+        if (YamlPath.child(root, "phases").orElse(null) instanceof YamlNode.Items phases) {
+            for (YamlNode phase : phases.items()) {
+                adjust(phase);
+                needsMetric |= isPositive(phase, "early-stopping.patience")
+                        && text(phase, "early-stopping.metric").isEmpty();
+            }
+        }
+        if (needsMetric && text(root, "checkpoints.best").isEmpty()) {
+            replace(root, "checkpoints.best", "loss");
+        }
+    }
+
+    private void adjust(YamlNode phase) {
+        if (isPositive(phase, "passes")) {
+            replaceDefault(phase, "steps", PhaseRecipe.BY_PASSES);
+        }
+        // In transformers, the schedule with a warmup is constant_with_warmup.
+        if (settings.of(Setting.SCHEDULE)
+                .filter(option -> SettingValues.is(option.value(), "constant"))
+                .isPresent()) {
+            replaceDefault(phase, "optimizer.schedule.warm-up", 0);
+        }
+    }
+
+    private static void replaceDefault(YamlNode phase, String path, int value) {
+        at(phase, path)
+                .filter(old -> old.place().matches("(default of|method) .*"))
+                .ifPresent(old -> replace(phase, path, String.valueOf(value)));
+    }
+
+    private static void replace(YamlNode node, String path, String value) {
+        String place = "default of " + RecordReader.lastKey(path);
+        new SetOption(place, YamlPath.parse(path).orElseThrow(), new YamlNode.Scalar(value, false, place))
+                .applyTo(node, true);
+    }
+
+    private static boolean isPositive(YamlNode node, String path) {
+        return at(node, path)
+                .filter(value -> (Double) ScalarReader.read(double.class, value, path) > 0)
+                .isPresent();
+    }
+
+    private static String text(YamlNode node, String path) {
+        return at(node, path).orElse(null) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+    }
+
+    private static Optional<YamlNode> at(YamlNode node, String path) {
+        return YamlPath.parse(path).orElseThrow().in(node);
+    }
+}

@@ -1,0 +1,124 @@
+package org.waggle.common.recipe.resolve;
+
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Records;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+
+/**
+ * Resolves a recipe by filling in defaults and {@code auto} keys.
+ *
+ * @param schema the known keys and components
+ * @param records parses resolved subtrees
+ * @param around information about the cluster, models and data
+ */
+record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext around) {
+    private static final String NODES = "nodes";
+
+    /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
+    void complete(String source, YamlNode root, SettingOverrides settings) {
+        if (!(root instanceof YamlNode.Mapping recipe)) {
+            return;
+        }
+        // Report unknown keys first, since a missing key may just be misspelt.
+        RecordReader.requireKnown(Recipe.class, recipe, "");
+        requireEssentials(source, recipe);
+        YamlNode nodes = recipe.values().remove(NODES);
+        complete(Recipe.class, recipe, "", recipe);
+        new CompletionLengths(
+                        new AutoValues(recipe, schema, records, around),
+                        settings.of(Setting.MAX_TOKENS).map(SetOption::value))
+                .adjust();
+        new ImpliedDefaults(recipe, settings).apply();
+        if (nodes != null) {
+            recipe.values().put(NODES, nodes);
+        }
+        NodeInheritance.fill(recipe);
+        Type type = RecipeSchema.key(Recipe.class, NODES).component().getGenericType();
+        YamlPath.child(recipe, NODES).ifPresent(filled -> complete(type, filled, NODES, recipe));
+    }
+
+    /** Resolves the settings that need a valid recipe: model revisions, and sizes that depend on the memory plan. */
+    Recipe finish(Recipe recipe, YamlNode root) {
+        Recipe pinned =
+                (Recipe) new RecordReader(schema, new RevisionPinning(recipe, around)).read(Recipe.class, root, "");
+        AutoValues choices = new AutoValues(root, schema, records, around);
+        Map<Choice, String> open =
+                new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
+        open.values().removeIf(key -> !choices.wasDecided("engine." + key));
+        if (open.isEmpty() || !around.cluster().hasGpus()) {
+            return pinned;
+        }
+        EngineRecipe engine = around.fitted(recipe, open.keySet());
+        open.forEach((choice, key) -> around.decided(
+                "engine." + key, String.valueOf(Records.values(engine).get(key)), choice.meaning()));
+        return Records.with(pinned, "engine", engine);
+    }
+
+    /** Resolves a standalone recipe fragment. */
+    YamlNode complete(Class<?> type, YamlNode part) {
+        return complete(type, part, "", part);
+    }
+
+    private YamlNode complete(Type type, YamlNode node, String path, YamlNode recipe) {
+        DefaultKeys keys = new DefaultKeys(schema);
+        YamlNode filled = keys.filled(type, node, path);
+        AutoValues choices = new AutoValues(recipe, schema, records, around);
+        while (!keys.undecided().isEmpty()) {
+            Undecided next = keys.undecided().remove();
+            Optional<YamlNode> decided = choices.of(next);
+            if (decided.isEmpty()) {
+                next.record().values().remove(next.key());
+                continue;
+            }
+            if (next.choice().compareTo(Choice.WEIGHTS) > 0) {
+                around.decided(next.path(), shown(decided.get()), next.choice().meaning());
+            }
+            next.record().values().put(next.key(), keys.filled(next.type(), decided.get(), next.path()));
+        }
+        return filled;
+    }
+
+    private static String shown(YamlNode value) {
+        if (value instanceof YamlNode.Mapping mapping) {
+            return mapping.values().entrySet().stream()
+                    .map(entry -> entry.getKey() + ": " + shown(entry.getValue()))
+                    .collect(Collectors.joining(", ", "{", "}"));
+        }
+        if (value instanceof YamlNode.Items list) {
+            return list.items().stream().map(RecipeDefaults::shown).collect(Collectors.joining(", ", "[", "]"));
+        }
+        return value instanceof YamlNode.Scalar scalar ? scalar.text() : value.shown();
+    }
+
+    /** Reports missing {@code models} and {@code task} keys in one message. */
+    private static void requireEssentials(String source, YamlNode.Mapping recipe) {
+        List<String> missing = new ArrayList<>();
+        for (String key : List.of("models", "task")) {
+            if (!recipe.values().containsKey(key)) {
+                missing.add(key);
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new RunException(FailureKind.INPUT, """
+                    Missing value: %s of %s (a recipe names at least its model, its data and a reward, such as
+                      models: {policy: SmolLM2-135M-Instruct}
+                      task: sums.jsonl
+                      rewards: math)""".formatted(String.join(" and ", missing), source));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.List;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.RecordReader;
+import org.waggle.common.recipe.yaml.YamlNode;
+
+/** Cuts a recipe down to some of its keys, so that they can be read without its models, rewards and phases. */
+final class RecipeParts {
+    private RecipeParts() {}
+
+    /** Returns whether a node is a recipe or some of its keys, and not a single component. */
+    static boolean isRecipe(YamlNode node) {
+        return node instanceof YamlNode.Mapping mapping
+                && !mapping.values().containsKey("type")
+                && names(Recipe.class).stream().anyMatch(mapping.values()::containsKey);
+    }
+
+    /**
+     * Removes the keys that a smaller record lacks, at every level.
+     *
+     * @throws org.waggle.common.failure.RunException for a key that the whole record lacks too
+     */
+    static void retain(Class<?> part, Class<?> whole, YamlNode node, String path) {
+        if (part == whole || !(node instanceof YamlNode.Mapping mapping)) {
+            return;
+        }
+        RecordReader.requireKnown(whole, mapping, path);
+        mapping.values().keySet().retainAll(names(part));
+        mapping.values()
+                .forEach((name, value) ->
+                        retain(type(part, name), type(whole, name), value, RecordReader.below(path, name)));
+    }
+
+    private static List<String> names(Class<?> record) {
+        return RecipeSchema.keys(record).stream().map(RecipeSchema.Key::name).toList();
+    }
+
+    private static Class<?> type(Class<?> record, String key) {
+        return RecipeSchema.key(record, key).component().getType();
+    }
+}

@@ -1,0 +1,96 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import org.waggle.common.data.Choice;
+import org.waggle.common.recipe.EngineRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.Recipe;
+
+/** Provides information about the cluster, models and data, for resolving a recipe's {@code auto} keys. */
+public interface ResolutionContext {
+    /**
+     * The executors in Spark's configuration, whether or not they have registered.
+     *
+     * @param executors number of executors, at least 1
+     * @param cores cores per executor, at least 1
+     * @param hasGpus whether each has a GPU
+     */
+    record Cluster(int executors, int cores, boolean hasGpus) {}
+
+    /**
+     * The metadata of a saved model.
+     *
+     * @param parameters parameter count
+     * @param hasChatTemplate whether it has a chat template
+     * @param hiddenSize width of its residual stream; 0 if it can have no value head
+     * @param isAdapter whether the folder holds an adapter; the numbers then describe its base model
+     * @param defaultTokens cap on the default of {@code max-tokens}: half the context length, or a diffusion model's
+     *     default number of steps
+     * @param loraTargets gives the module names for a selection such as {@code all-linear}
+     */
+    record Checkpoint(
+            long parameters,
+            boolean hasChatTemplate,
+            int hiddenSize,
+            boolean isAdapter,
+            int defaultTokens,
+            Function<String, List<String>> loraTargets) {}
+
+    /** Returns the cluster that the run will use. */
+    Cluster cluster();
+
+    /** Returns the metadata of the model in a folder. */
+    Checkpoint checkpoint(String folder);
+
+    /** Returns the guidance that the diffusion model in a folder was trained with, unless it was the default. */
+    default Optional<PromptRecipe> guidance(String folder) {
+        return Optional.empty();
+    }
+
+    /** Returns a model's name as a run stores it: a hub id with its commit. */
+    default String pinned(String model) {
+        return model;
+    }
+
+    /** Returns a view that reads datasets for the given models, since their media type determines how data are read. */
+    default ResolutionContext forModels(List<String> folders) {
+        return this;
+    }
+
+    /** Returns the number of training rows at a path, if that is known without reading them. */
+    default OptionalLong rows(String path, String format) {
+        return OptionalLong.empty();
+    }
+
+    /** Infers the file format of a dataset path, and returns its recipe name. */
+    String format(String path);
+
+    /** Infers the role-to-column mapping of a dataset's files. */
+    Map<String, String> columns(String path, String format);
+
+    /** Whether the path is a folder with a validation or test split beside its training files. */
+    default boolean hasHeldOutSplit(String path, String format) {
+        return false;
+    }
+
+    /** Infers the role-to-column mapping of a table or query. One of the two arguments is empty. */
+    Map<String, String> columnsOfTable(String name, String sql);
+
+    /** Infers the role-to-column mapping of a query over a run's rollouts. */
+    Map<String, String> columnsOfSamples(String sql);
+
+    /** Returns the engine settings, with those in {@code open} lowered until the run fits in GPU memory. */
+    default EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
+        return recipe.engine();
+    }
+
+    /**
+     * Receives each resolved key's path, YAML value and rule. A later call for the same key supersedes an earlier one.
+     */
+    default void decided(String key, String value, String rule) {}
+}

@@ -1,0 +1,33 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.function.UnaryOperator;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.spi.Reward;
+
+/**
+ * Pins the hub ids in a recipe's components to commits, so that a resumed run reads the same weights.
+ *
+ * @param recipe the recipe, whose models a reward may refer to by name
+ * @param around resolves the ids
+ */
+record RevisionPinning(Recipe recipe, ResolutionContext around) implements UnaryOperator<Object> {
+    @Override
+    public Object apply(Object component) {
+        if (component instanceof ModelRecipe.Pretrained model) {
+            return new ModelRecipe.Pretrained(
+                    around.pinned(model.path()),
+                    model.prompts(),
+                    model.adapter(),
+                    model.input(),
+                    model.truncate(),
+                    model.eosToken(),
+                    model.quantization(),
+                    model.padToken(),
+                    model.chatTemplate());
+        }
+        return component instanceof Reward reward
+                ? reward.asking(name -> recipe.models().containsKey(name) ? name : around.pinned(name))
+                : component;
+    }
+}

@@ -1,0 +1,102 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.Set;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Names;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlParser;
+import org.waggle.common.recipe.yaml.YamlPath;
+
+/**
+ * One {@code --set path=value}. The YAML value is inserted into the tree before validation, so it is checked as
+ * strictly as the file.
+ *
+ * @param said the option as typed, for messages
+ * @param path the key to set
+ * @param value the new value
+ */
+record SetOption(String said, YamlPath path, YamlNode value) {
+    /** Maps whose keys are names that the user chose. */
+    private static final Set<String> NAMED = Set.of("models", "rewards", "evaluators", "nodes");
+
+    /**
+     * Parses an option.
+     *
+     * @param text {@code path=value}, preceded by the option's name unless that is {@code --set}
+     */
+    static SetOption parse(String text) {
+        int space = text.startsWith("--") ? text.indexOf(' ') : -1;
+        String setting = text.substring(space + 1);
+        int equals = setting.indexOf('=');
+        Optional<YamlPath> path = equals < 0
+                ? Optional.empty()
+                : YamlPath.parse(setting.substring(0, equals).strip());
+        if (path.isEmpty()) {
+            throw failure(
+                    "Invalid --set: %s (must be PATH=VALUE, such as seed=7 or phases.grpo.steps=20)".formatted(text));
+        }
+        String yaml = setting.substring(equals + 1);
+        String said = space < 0 ? "--set " + text : text.substring(0, space + 1) + yaml;
+        YamlNode value =
+                yaml.isBlank() ? new YamlNode.Scalar("", false, said) : new YamlParser(said, line -> said).parse(yaml);
+        return new SetOption(said, path.get(), value);
+    }
+
+    /**
+     * Sets the value in the tree. An unknown final key is left for the reader to reject.
+     *
+     * @param isShort whether the recipe is unresolved, in which case missing parent maps are created
+     */
+    void applyTo(YamlNode root, boolean isShort) {
+        YamlNode parent = root;
+        for (int i = 0; i < path.steps().size() - 1; i++) {
+            if (isShort && parent instanceof YamlNode.Mapping mapping) {
+                grow(mapping, i);
+            }
+            parent = existing(parent, path.steps().get(i));
+        }
+        if (parent instanceof YamlNode.Mapping mapping && !path.last().startsWith("[")) {
+            mapping.values().put(path.last(), value);
+        } else if (parent instanceof YamlNode.Items list) {
+            existing(parent, path.last());
+            YamlPath.position(list, path.last()).ifPresent(i -> list.items().set(i, value));
+        } else {
+            throw unknown(parent, path.last());
+        }
+    }
+
+    /**
+     * Creates the map for a path segment, keeping any shorthand value there. Does not add a name to a non-empty
+     * user-named map, since it may be a typo.
+     */
+    private void grow(YamlNode.Mapping parent, int depth) {
+        String step = path.steps().get(depth);
+        YamlNode before = parent.values().get(step);
+        boolean isOtherName = depth == 1
+                && NAMED.contains(path.steps().get(0))
+                && !parent.values().isEmpty();
+        if (before == null ? !isOtherName : before.missing()) {
+            parent.values().put(step, new YamlNode.Mapping(new LinkedHashMap<>(), said));
+        } else if (before instanceof YamlNode.Scalar alone) {
+            parent.values().put(step, ShortForms.map(ShortForms.ALONE, alone));
+        }
+    }
+
+    private YamlNode existing(YamlNode parent, String step) {
+        return YamlPath.child(parent, step).orElseThrow(() -> unknown(parent, step));
+    }
+
+    private RunException unknown(YamlNode parent, String step) {
+        if (parent instanceof YamlNode.Scalar scalar) {
+            return failure("Unknown key: %s (%s has no keys), %s".formatted(step, scalar.shown(), said));
+        }
+        return failure("Unknown key: %s (%s), %s".formatted(step, Names.choice(step, YamlPath.children(parent)), said));
+    }
+
+    private static RunException failure(String message) {
+        return new RunException(FailureKind.INPUT, message);
+    }
+}

@@ -1,0 +1,118 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.yaml.RecipeSchema;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.recipe.yaml.YamlPath;
+
+/**
+ * Applies the overrides that name a {@link Setting}. They come after all others, which decide what phases and
+ * components there are, but leave a value from {@code --set} in place, as that is more specific.
+ */
+final class SettingOverrides {
+    /** Distinguishes a setting's name from a path. */
+    static final String MARK = "@";
+
+    private static final String PHASES = "phases";
+
+    private final List<SetOption> options;
+
+    SettingOverrides(List<String> overrides) {
+        this.options = overrides.stream().map(SetOption::parse).toList();
+    }
+
+    /** Returns the overrides that name a path. */
+    List<SetOption> others() {
+        return options.stream()
+                .filter(option -> Setting.ALL.stream().noneMatch(setting -> names(option, setting)))
+                .toList();
+    }
+
+    Optional<SetOption> of(Setting setting) {
+        return options.stream().filter(option -> names(option, setting)).reduce((first, last) -> last);
+    }
+
+    private static boolean names(SetOption option, Setting setting) {
+        return option.path().steps().equals(List.of(MARK + setting.names().get(0)));
+    }
+
+    /**
+     * Writes the settings into a short recipe.
+     *
+     * @throws RunException if one would have no effect
+     */
+    void applyTo(YamlNode root, RecipeSchema schema) {
+        chooseEpochs(root, schema);
+        for (Setting setting : Setting.ALL) {
+            of(setting)
+                    .ifPresent(option -> SettingValues.of(setting, option.value())
+                            .ifPresent(value -> apply(setting, value, root, schema)));
+        }
+    }
+
+    /** Epochs replace the recipe's steps. As in transformers, -1 steps alone mean three epochs. */
+    private void chooseEpochs(YamlNode root, RecipeSchema schema) {
+        of(Setting.EPOCHS)
+                .ifPresent(epochs -> apply(Setting.STEPS, SettingValues.word("-1", epochs.value()), root, schema));
+        of(Setting.STEPS)
+                .map(SetOption::value)
+                .filter(steps -> SettingValues.is(steps, "-1"))
+                .ifPresent(steps -> inPhases(Setting.EPOCHS, root, schema).stream()
+                        .filter(path ->
+                                YamlPath.parse(path).orElseThrow().in(root).isEmpty())
+                        .forEach(path -> set(root, path, SettingValues.word("3", steps))));
+    }
+
+    private static void apply(Setting setting, YamlNode value, YamlNode root, RecipeSchema schema) {
+        List<String> paths = inPhases(setting, root, schema);
+        String key = setting.keys().get(0);
+        if (!paths.isEmpty()) {
+
+            paths.forEach(path -> set(root, path, value));
+        } else if (setting.scope() == Setting.Scope.RUN) {
+            set(root, key, value);
+        } else if (setting.scope() == Setting.Scope.MODEL) {
+            List<String> models = children(root, "models");
+            set(root, "models.%s.%s".formatted(models.size() == 1 ? models.get(0) : "policy", key), value);
+        } else if (!setting.equals(Setting.MAX_TOKENS)
+                || children(root, "rewards").isEmpty()) {
+            throw RunException.input(
+                    "Cannot apply %s: %s has no %s (remove the setting; waggle methods NAME lists a method's keys)",
+                    value.place(), String.join(" or ", children(root, PHASES)), String.join(" or ", setting.keys()));
+        }
+    }
+
+    private static List<String> children(YamlNode root, String key) {
+        return YamlPath.child(root, key).map(YamlPath::children).orElse(List.of());
+    }
+
+    private static List<String> inPhases(Setting setting, YamlNode root, RecipeSchema schema) {
+        List<String> paths = new ArrayList<>();
+        if (YamlPath.child(root, PHASES).orElse(null) instanceof YamlNode.Items phases) {
+            for (int i = 0; i < phases.items().size(); i++) {
+                String phase = PHASES + "[" + i + "]";
+                setting.paths(new PhaseKeys(schema, phases.items().get(i), phase))
+                        .forEach(path -> paths.add(phase + "." + path));
+            }
+        }
+        return paths;
+    }
+
+    private static void set(YamlNode root, String path, YamlNode value) {
+        YamlPath steps =
+                YamlPath.parse(path).orElseThrow(() -> RunException.input("Invalid key: %s, %s", path, value.place()));
+        if (steps.in(root).filter(SettingOverrides::isFromSet).isEmpty()) {
+            new SetOption(value.place(), steps, value.copy()).applyTo(root, true);
+        } else if (value instanceof YamlNode.Mapping keys
+                && steps.in(root).orElseThrow() instanceof YamlNode.Mapping given) {
+            keys.values().forEach(given.values()::putIfAbsent);
+        }
+    }
+
+    static boolean isFromSet(YamlNode value) {
+        return value.place().startsWith("--set ");
+    }
+}

@@ -1,0 +1,164 @@
+package org.waggle.common.recipe.resolve;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.waggle.common.data.Choice;
+import org.waggle.common.recipe.resolve.DefaultKeys.Undecided;
+import org.waggle.common.recipe.yaml.YamlNode;
+import org.waggle.common.spi.AdvantageEstimator;
+import org.waggle.common.spi.Composer;
+import org.waggle.common.spi.Objective;
+import org.waggle.common.spi.Reward;
+
+/**
+ * Decides a hyperparameter of a phase from its model, its rewards and the phases before it.
+ *
+ * @param recipe reads the recipe as far as it is decided
+ * @param key the hyperparameter
+ */
+record TrainingChoices(AutoValues recipe, Undecided key) {
+    private static final Map<Choice, Pattern> ARGUMENTS = Map.of(
+            Choice.LEARNING_RATE, Pattern.compile("^auto (\\d{1,9}(\\.\\d{1,18})?([eE]-?\\d{1,2})?)$"),
+            Choice.LORA_TARGETS, Pattern.compile("^(all-linear|query-value|(?:any-of|matching) (?s:.+))$"),
+            Choice.VERDICT, Pattern.compile("^auto ([a-z-]+)$"));
+
+    /** Returns the value that a choice starts from, as in {@code auto 2e-5}; empty if it has none or takes none. */
+    static Optional<String> argument(Choice choice, YamlNode.Scalar value) {
+        return Stream.ofNullable(ARGUMENTS.get(choice))
+                .flatMap(pattern -> pattern.matcher(value.text()).results())
+                .map(match -> match.group(1))
+                .findFirst();
+    }
+
+    Optional<String> argument() {
+        return key.record().values().get(key.key()) instanceof YamlNode.Scalar value
+                ? argument(key.choice(), value)
+                : Optional.empty();
+    }
+
+    String learningRate() {
+        BigDecimal rate = new BigDecimal(argument().orElseGet(this::rateBySize));
+        return scientific(recipe.isAdapted(model()) ? rate.scaleByPowerOfTen(1) : rate);
+    }
+
+    private String rateBySize() {
+        long parameters = recipe.parameters(model());
+        if (parameters <= 300_000_000) {
+            return parameters == 0 ? "1e-3" : "1e-5";
+        }
+        return parameters <= 1_500_000_000 ? "3e-6" : "1e-6";
+    }
+
+    /** AdamW moves every weight by about the learning rate, so a value moves by that times the hidden size. */
+    String valueLearningRate() {
+        int hidden = recipe.at(model() + ".path")
+                .map(path -> recipe.around().checkpoint(path).hiddenSize())
+                .or(() -> recipe.at(model() + ".hidden-size")
+                        .filter(size -> size.matches("\\d{1,9}"))
+                        .map(Integer::valueOf))
+                .orElse(0);
+        return hidden == 0 ? "0" : scientific(new BigDecimal(0.2 / hidden, new MathContext(1)));
+    }
+
+    private static String scientific(BigDecimal number) {
+        int exponent = number.precision() - number.scale() - 1;
+        return number.scaleByPowerOfTen(-exponent).toPlainString() + "e" + exponent;
+    }
+
+    /** The base model equals the policy only until the adapter is trained, here or by an earlier run of a series. */
+    String reference() {
+        if (read(Objective.class, phase() + ".objective")
+                        .filter(Objective::usesReference)
+                        .isEmpty()
+                && !hasKlInReward()) {
+            return "none";
+        }
+        boolean isNewAdapter = isType(model() + ".adapter", "lora")
+                && !isType("scheduled", "series")
+                && earlierPhases().map(recipe::model).noneMatch(model()::equals);
+        return isNewAdapter ? "base" : "initial";
+    }
+
+    private boolean hasKlInReward() {
+        return read(AdvantageEstimator.class, phase() + ".advantage")
+                .filter(AdvantageEstimator::usesReference)
+                .isPresent();
+    }
+
+    /** With several updates, the objective's own importance ratios cover the staleness. */
+    boolean isStaleWithOneUpdate() {
+        return recipe.at(phase() + ".completions").filter("drawn"::equals).isPresent()
+                && Stream.of("rollouts.staleness", phase() + ".epochs", phase() + ".mini-batches")
+                        .allMatch(this::isOne);
+    }
+
+    private boolean isOne(String path) {
+        return recipe.node(path)
+                .filter(node -> recipe.records().read(int.class, node, path).equals(1))
+                .isPresent();
+    }
+
+    String klCoefficient() {
+        boolean isLearned = rewardKinds().anyMatch(Reward.Kind::isLearned);
+        return isLearned && !hasKlInReward() && !isType(phase() + ".reference", "none") ? "0.05" : "0";
+    }
+
+    String minReward() {
+        return rewardKinds().anyMatch(Reward.Kind::isScore) ? "-1e300" : "1";
+    }
+
+    /** Any threshold but 0 was chosen for the reward's own scale. */
+    String relativeThreshold() {
+        boolean isZero = key.record().values().get("threshold") instanceof YamlNode.Scalar value
+                && value.text().equals("0");
+        return String.valueOf(isZero && rewardKinds().anyMatch(Reward.Kind::isScore));
+    }
+
+    /** Returns the nearest verdict form that the recipe states. */
+    Optional<YamlNode> verdict() {
+        String reward = key.path().substring(phase().length()).replaceFirst("^\\.", "");
+        return Stream.concat(
+                        Stream.concat(Stream.of(phase()), earlierPhases()).map(phase -> phase + "."), Stream.of(""))
+                .flatMap(owner -> Stream.of(owner + reward, owner + "task.judge.verdict"))
+                .flatMap(path -> recipe.node(path).stream())
+                .filter(YamlNode.Mapping.class::isInstance)
+                .map(YamlNode::copy)
+                .findFirst();
+    }
+
+    /** Of the rewards that the phase optimises. */
+    private Stream<Reward.Kind> rewardKinds() {
+        String rewards = recipe.names(phase() + ".rewards").isEmpty() ? "rewards" : phase() + ".rewards";
+        Optional<Composer> composer = read(Composer.class, phase() + ".composer");
+        return recipe.names(rewards).stream()
+                .filter(channel -> composer.isEmpty() || composer.get().uses(channel))
+                .flatMap(channel -> read(Reward.class, rewards + "." + channel).stream())
+                .map(Reward::kind);
+    }
+
+    /** Their paths, the latest first. */
+    private Stream<String> earlierPhases() {
+        int index = phase().matches("phases\\[\\d+]") ? Integer.parseInt(phase().replaceAll("\\D", "")) : 0;
+        return Stream.iterate(index - 1, i -> i >= 0, i -> i - 1).map(i -> "phases[" + i + "]");
+    }
+
+    private boolean isType(String component, String type) {
+        return recipe.at(component + ".type").filter(type::equals).isPresent();
+    }
+
+    private <T> Optional<T> read(Class<T> type, String path) {
+        return recipe.node(path).map(node -> type.cast(recipe.records().read(type, node, path)));
+    }
+
+    private String phase() {
+        return AutoValues.phase(key);
+    }
+
+    private String model() {
+        return recipe.model(phase());
+    }
+}

@@ -1,0 +1,44 @@
+package org.waggle.common.recipe.resolve;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.waggle.common.failure.RunException;
+
+/** Explains errors in a recipe that was copied from a web page, with spaces that YAML reads as text. */
+final class UnicodeSpaces {
+    private static final String SPACE = "[\\p{Zs}\\u200B\\u2060&&[^ ]]";
+
+    /** In the indentation, beside punctuation, or at the end of a line; not between the words of a text. */
+    private static final Pattern IN_SYNTAX =
+            Pattern.compile("(?:^ *+|[-:,{\\[] *+)(%1$s)|(%1$s) *+(?:$|[:,}\\]#])".formatted(SPACE));
+
+    private static final String REMEDY = "which YAML does not read as a space (replace it)";
+
+    private UnicodeSpaces() {}
+
+    /** Reads a text, and names its first such space if that fails. */
+    static <T> T named(String text, Supplier<T> reading) {
+        try {
+            return reading.get();
+        } catch (RunException e) {
+            String message = String.valueOf(e.getMessage());
+            List<String> lines =
+                    message.contains(REMEDY) ? List.of() : text.lines().toList();
+            for (int i = 0; i < lines.size(); i++) {
+                Matcher found = IN_SYNTAX.matcher(lines.get(i));
+                if (!lines.get(i).stripLeading().startsWith("#") && found.find()) {
+                    int space = found.group(found.group(1) == null ? 2 : 1).charAt(0);
+                    String name = Character.getName(space).toLowerCase(Locale.ROOT);
+                    throw new RunException(
+                            e.kind(),
+                            "%s; line %d has a %s (U+%04X), %s".formatted(message, i + 1, name, space, REMEDY),
+                            e);
+                }
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package org.waggle.common.recipe.yaml;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Auto;
+import org.waggle.common.data.Choice;
+import org.waggle.common.data.Default;
+import org.waggle.common.data.Doc;
+import org.waggle.common.data.Shorthand;
+import org.waggle.common.recipe.AdapterRecipe;
+import org.waggle.common.recipe.CorrectionRecipe;
+import org.waggle.common.recipe.ExchangeRecipe;
+import org.waggle.common.recipe.FormerDefault;
+import org.waggle.common.recipe.LastBatch;
+import org.waggle.common.recipe.Later;
+import org.waggle.common.recipe.ModelRecipe;
+import org.waggle.common.recipe.NameOrIndex;
+import org.waggle.common.recipe.Names;
+import org.waggle.common.recipe.NewDataRecipe;
+import org.waggle.common.recipe.PhaseRecipe;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.common.recipe.ReferenceRecipe;
+import org.waggle.common.recipe.RolloutsRecipe;
+import org.waggle.common.recipe.ScheduledRecipe;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Environment;
+
+/** The schema of recipes: the keys of every record, and the components of every extension point (axis). */
+public final class RecipeSchema {
+    private static final Map<Class<?>, Map<String, Class<?>>> OWN = Map.ofEntries(
+            Map.entry(
+                    ScheduledRecipe.class,
+                    Map.of("none", ScheduledRecipe.None.class, "series", ScheduledRecipe.Series.class)),
+            Map.entry(
+                    NewDataRecipe.class,
+                    Map.of(
+                            "modified", NewDataRecipe.Modified.class,
+                            "partition", NewDataRecipe.Partition.class,
+                            "column", NewDataRecipe.Column.class)),
+            Map.entry(
+                    ModelRecipe.class,
+                    Map.of(
+                            "random-llama",
+                            ModelRecipe.RandomLlama.class,
+                            "pretrained",
+                            ModelRecipe.Pretrained.class,
+                            "from-config",
+                            ModelRecipe.FromConfig.class,
+                            "copy",
+                            ModelRecipe.Copy.class)),
+            Map.entry(
+                    ReferenceRecipe.class,
+                    Map.of(
+                            "none", ReferenceRecipe.None.class,
+                            "initial", ReferenceRecipe.Initial.class,
+                            "periodic", ReferenceRecipe.Periodic.class,
+                            "base", ReferenceRecipe.Base.class)),
+            Map.entry(
+                    AdapterRecipe.class,
+                    Map.of(
+                            "none", AdapterRecipe.None.class,
+                            "kept", AdapterRecipe.Kept.class,
+                            "lora", AdapterRecipe.Lora.class)),
+            Map.entry(
+                    CorrectionRecipe.class,
+                    Map.of(
+                            "none", CorrectionRecipe.None.class,
+                            "truncated", CorrectionRecipe.Truncated.class,
+                            "masked", CorrectionRecipe.Masked.class)),
+            Map.entry(
+                    RolloutsRecipe.class,
+                    Map.of("local", RolloutsRecipe.Local.class, "vllm", RolloutsRecipe.Vllm.class)),
+            Map.entry(
+                    LastBatch.class,
+                    Map.of(
+                            "auto",
+                            LastBatch.Auto.class,
+                            "filled",
+                            LastBatch.Filled.class,
+                            "smaller",
+                            LastBatch.Smaller.class,
+                            "dropped",
+                            LastBatch.Dropped.class)),
+            Map.entry(Environment.class, Map.of("none", Environment.None.class)),
+            Map.entry(ExchangeRecipe.class, Map.of("none", ExchangeRecipe.None.class)),
+            Map.entry(
+                    PromptRecipe.class,
+                    Map.of(
+                            "plain",
+                            PromptRecipe.Plain.class,
+                            "chat",
+                            PromptRecipe.Chat.class,
+                            "guided",
+                            PromptRecipe.Guided.class)));
+
+    private final ComponentRegistry registry;
+
+    /** Combines the registered components with this package's built-in ones. */
+    public RecipeSchema(ComponentRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** Returns an extension point's components by name. This package's own take precedence over registered ones. */
+    public SortedMap<String, Class<?>> components(Class<?> axis) {
+        SortedMap<String, Class<?>> components = new TreeMap<>(registry.components(axis));
+        components.putAll(OWN.getOrDefault(axis, Map.of()));
+        return Collections.unmodifiableSortedMap(components);
+    }
+
+    /** Returns the class that an extension point has under a name; empty if there is none. */
+    public Optional<Class<?>> component(Class<?> axis, String name) {
+        return Optional.ofNullable(components(axis).get(name));
+    }
+
+    /** Returns the valid {@code type} values of an extension point: its components and, for phases, the methods. */
+    public SortedSet<String> names(Class<?> axis) {
+        SortedSet<String> names = new TreeSet<>(components(axis).keySet());
+        if (axis == PhaseRecipe.class) {
+            names.addAll(registry.methods().keySet());
+        }
+        return names;
+    }
+
+    /** Returns a registered method; empty if there is none. */
+    public Optional<TrainingMethod> method(String name) {
+        return Optional.ofNullable(registry.methods().get(name)).map(yaml -> TrainingMethod.read(name, yaml));
+    }
+
+    /**
+     * A shorthand key, whose value alone specifies a component.
+     *
+     * @param component the component's type name
+     */
+    public record Abbreviation(String component, Key key) {
+        /** Returns whether a value matches this shorthand. A value close to a component name is treated as a typo. */
+        private boolean fits(YamlNode.Scalar value, Collection<String> names) {
+            boolean isText = key.component().getType() == String.class;
+            boolean isNumber = !value.quoted() && ScalarReader.needsQuotes(value.text());
+            return isText != isNumber
+                    && value.text()
+                            .matches(key.component()
+                                    .getAnnotation(Shorthand.class)
+                                    .value())
+                    && (isNumber || Names.nearest(value.text(), names).isEmpty());
+        }
+    }
+
+    /** Returns the shorthand that matches a value that is not a component name. */
+    public Optional<Abbreviation> abbreviation(Class<?> axis, YamlNode.Scalar value) {
+        SortedSet<String> names = names(axis);
+        return abbreviations(axis).stream()
+                .filter(each -> each.fits(value, names))
+                .findFirst();
+    }
+
+    /** Returns the default {@code type}: the extension point's component with a shorthand, if there is exactly one. */
+    public Optional<String> usual(Class<?> axis) {
+        List<Abbreviation> all = abbreviations(axis);
+        return all.size() == 1 ? Optional.of(all.get(0).component()) : Optional.empty();
+    }
+
+    /**
+     * Returns whether an untyped map has a {@code path}, which the default component accepts and the given one lacks.
+     */
+    public boolean impliesAnother(Class<?> axis, Class<?> component, YamlNode.Mapping mapping) {
+        if (!axis.isInterface() || usual(axis).isEmpty()) {
+            return false;
+        }
+        String name = abbreviations(axis).get(0).key().name();
+        return name.equals("path")
+                && mapping.values().containsKey(name)
+                && keys(component).stream().noneMatch(key -> key.name().equals(name));
+    }
+
+    /** Returns a hint on writing an unknown name as a path; empty if no component has a path shorthand. */
+    String orPath(Class<?> axis, String name) {
+        return abbreviations(axis).stream()
+                .filter(each -> each.key().name().equals("path"))
+                .map(each -> "; the path of a %s has a slash: ./%s".formatted(each.component(), name))
+                .findFirst()
+                .orElse("");
+    }
+
+    private List<Abbreviation> abbreviations(Class<?> axis) {
+        return components(axis).entrySet().stream()
+                .flatMap(component -> keys(component.getValue()).stream()
+                        .filter(key -> key.component().isAnnotationPresent(Shorthand.class))
+                        .map(key -> new Abbreviation(component.getKey(), key)))
+                .toList();
+    }
+
+    /** Returns a component's {@code type} name. */
+    public String name(Class<?> axis, Class<?> component) {
+        return components(axis).entrySet().stream()
+                .filter(entry -> entry.getValue() == component)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("Cannot name %s: it isn't registered as a %s"
+                        .formatted(component.getName(), axis.getSimpleName())));
+    }
+
+    /** The keys of a record, in its order. */
+    public static List<Key> keys(Class<?> record) {
+        RecordComponent[] components = record.getRecordComponents();
+        if (components == null) {
+            throw new IllegalStateException("Cannot read a recipe into %s: it isn't a record".formatted(record));
+        }
+        return Arrays.stream(components).map(Key::new).toList();
+    }
+
+    /** Returns a record's key by its kebab-case name, which must exist. */
+    public static Key key(Class<?> record, String name) {
+        return keys(record).stream()
+                .filter(key -> key.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("Missing value: %s of %s".formatted(name, record)));
+    }
+
+    /**
+     * A key of a record.
+     *
+     * @param component component of the record that it fills
+     */
+    public record Key(RecordComponent component) {
+        /** The key as recipes write it. */
+        public String name() {
+            return Names.kebab(component.getName());
+        }
+
+        /** Returns the key's description, or an empty string. */
+        public String doc() {
+            Doc doc = component.getAnnotation(Doc.class);
+            return doc == null ? "" : doc.value();
+        }
+
+        /** Returns the key's default; empty if it has no fixed default. */
+        public Optional<YamlNode> otherwise() {
+            Default otherwise = component.getAnnotation(Default.class);
+            String place = "default of " + name();
+            return otherwise == null
+                    ? Optional.empty()
+                    : Optional.of(new YamlParser(place, line -> place).parse(otherwise.value()));
+        }
+
+        /** Returns its value in a mapping, or null; that of a {@link NameOrIndex} counts as quoted. */
+        @Nullable
+        public YamlNode in(YamlNode.Mapping mapping) {
+            YamlNode value = mapping.values().get(name());
+            return value instanceof YamlNode.Scalar scalar
+                            && !scalar.missing()
+                            && component.isAnnotationPresent(NameOrIndex.class)
+                    ? new YamlNode.Scalar(scalar.text(), true, scalar.place())
+                    : value;
+        }
+
+        /** Returns the value to assume if a resolved recipe lacks this key; empty if the key is required. */
+        public Optional<YamlNode> ifLacking() {
+            Later later = component.getAnnotation(Later.class);
+            if (later == null) {
+                return Optional.empty();
+            }
+            String place = "earlier value of " + name();
+            return later.value().isEmpty()
+                    ? otherwise()
+                    : Optional.of(new YamlParser(place, line -> place).parse(later.value()));
+        }
+
+        /**
+         * Returns the value that the writer omits, because the key's absence implies it in both user-written and
+         * resolved recipes.
+         */
+        public Optional<YamlNode> unwritten() {
+            return ifLacking()
+                    .filter(node -> component.getAnnotation(Later.class).value().isEmpty());
+        }
+
+        /** Returns the value of its {@link FormerDefault}, if it has one. */
+        public Optional<YamlNode> formerDefault() {
+            String place = "former default of " + name();
+            return Optional.ofNullable(component.getAnnotation(FormerDefault.class))
+                    .map(former -> new YamlParser(place, line -> place).parse(former.value()));
+        }
+
+        /** Returns the rule that resolves {@code auto} for this key, if any. */
+        public Optional<Choice> choice() {
+            return Optional.ofNullable(component.getAnnotation(Auto.class)).map(Auto::value);
+        }
+
+        /** Returns the default as shown in the reference documentation. */
+        public String unlessSaid() {
+            Default otherwise = component.getAnnotation(Default.class);
+            return otherwise == null || isAutoIfOmitted()
+                    ? choice().map(choice -> "auto: " + choice.meaning()).orElse("")
+                    : "`%s`".formatted(otherwise.value());
+        }
+
+        /** A default wins over a choice, except for held-out: its default only gives {@code {share: 0.1}} a type. */
+        public boolean isAutoIfOmitted() {
+            return choice().filter(
+                            choice -> choice == Choice.HELD_OUT || otherwise().isEmpty())
+                    .isPresent();
+        }
+
+        /** Its value in a record. */
+        public Object of(Object record) {
+            try {
+                Method accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                return accessor.invoke(record);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("Cannot read %s of %s".formatted(name(), record), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package org.waggle.common.recipe.yaml;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.waggle.common.recipe.Names;
+import org.waggle.common.recipe.Recipe;
+import org.waggle.common.recipe.StateReplicas;
+import org.waggle.common.spi.ComponentRegistry;
+
+/**
+ * Writes a recipe as canonical YAML that round-trips through {@code RecipeReader}: keys in declaration order,
+ * {@code type} first and maps sorted by name. Equal recipes give identical text, and so equal hashes.
+ */
+public final class RecipeWriter {
+    private final RecipeSchema schema;
+
+    /** A writer that knows the names of the given components. */
+    public RecipeWriter(ComponentRegistry registry) {
+        this.schema = new RecipeSchema(registry);
+    }
+
+    /** The recipe as YAML. */
+    public String write(Recipe recipe) {
+        return YamlText.of(value(Recipe.class, recipe));
+    }
+
+    /**
+     * SHA-256 of the recipe as YAML, in hexadecimal digits: equal for equal recipes, however their files look. It
+     * ignores the state replicas.
+     */
+    public String hash(Recipe recipe) {
+        try {
+            byte[] text = StateReplicas.without(write(recipe)).getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Cannot hash a recipe: this Java has no SHA-256", e);
+        }
+    }
+
+    /** Converts a value of a declared type to the maps, lists and scalars that {@link YamlText} writes. */
+    public Object value(Type type, Object value) {
+        if (type instanceof ParameterizedType generic) {
+            Type[] arguments = generic.getActualTypeArguments();
+            return generic.getRawType() == List.class
+                    ? list(arguments[0], (Collection<?>) value)
+                    : map(arguments[1], (Map<?, ?>) value);
+        }
+        if (value instanceof ObjectNode json) {
+            return FreeFormValues.write(json);
+        }
+        Class<?> declared = (Class<?>) type;
+        if (declared.isInterface()) {
+            return component(declared, value);
+        }
+        return declared.isRecord() ? keys(value) : scalar(value);
+    }
+
+    /** Always returns a new list, because a shared instance would be written as a YAML alias. */
+    private List<Object> list(Type of, Collection<?> values) {
+        List<Object> list = new ArrayList<>();
+        values.forEach(value -> list.add(value(of, value)));
+        return list;
+    }
+
+    private Map<String, Object> map(Type of, Map<?, ?> values) {
+        Map<String, Object> map = new TreeMap<>();
+        values.forEach((name, value) -> map.put((String) name, value(of, value)));
+        return map;
+    }
+
+    private Object component(Class<?> axis, Object component) {
+        YamlNode.Scalar name = scalar(schema.name(axis, component.getClass()));
+        Map<String, Object> keys = keys(component);
+        if (keys.isEmpty()) {
+            return name;
+        }
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("type", name);
+        map.putAll(keys);
+        return map;
+    }
+
+    private Map<String, Object> keys(Object record) {
+        Map<String, Object> keys = new LinkedHashMap<>();
+        for (RecipeSchema.Key key : RecipeSchema.keys(record.getClass())) {
+            Object value = key.of(record);
+            if (!isLacking(key, value)) {
+                keys.put(key.name(), value(key.component().getGenericType(), value));
+            }
+        }
+        return keys;
+    }
+
+    private boolean isLacking(RecipeSchema.Key key, Object value) {
+        return key.unwritten()
+                .map(node -> new RecordReader(schema).read(key.component().getGenericType(), node, key.name()))
+                .filter(value::equals)
+                .isPresent();
+    }
+
+    private static YamlNode.Scalar scalar(Object value) {
+        if (value instanceof String text) {
+            return new YamlNode.Scalar(text, YamlText.needsQuotes(text), "");
+        }
+        if (value instanceof Double number) {
+            return new YamlNode.Scalar(decimal(number), false, "");
+        }
+        return new YamlNode.Scalar(value instanceof Enum<?> word ? Names.of(word) : value.toString(), false, "");
+    }
+
+    /** The shortest usual way to write a number, which reads back as the same double. */
+    private static String decimal(double number) {
+        if (number == 0) {
+            return Double.compare(number, 0.0) == 0 ? "0" : "-0.0";
+        }
+        BigDecimal decimal = new BigDecimal(Double.toString(number)).stripTrailingZeros();
+        String plain = decimal.toPlainString();
+        boolean isShort = decimal.scale() <= 0 && plain.length() <= 10;
+        return isShort ? plain : decimal.toString().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,159 @@
+package org.waggle.common.recipe.yaml;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.Names;
+
+/**
+ * Parses scalars by their expected type, so {@code yes} can be a boolean or a string. Numbers and booleans may be
+ * quoted, because templates often quote everything.
+ */
+public final class ScalarReader {
+    private static final Pattern NUMBER = Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
+
+    /** Octal in one version of YAML and decimal in the other. */
+    private static final Pattern LEADING_ZERO = Pattern.compile("[-+]?0[0-9]+");
+
+    private static final Pattern UNDERSCORE = Pattern.compile("(?<=[0-9])_(?=[0-9])");
+
+    /** The boolean literals of YAML 1.1. */
+    private static final Map<String, Boolean> TRUTHS =
+            Map.of("true", true, "yes", true, "on", true, "false", false, "no", false, "off", false);
+
+    private ScalarReader() {}
+
+    /** The value as the wanted type: int, long, double, boolean, String, Interval or an enum. */
+    public static Object read(Class<?> type, YamlNode node, String path) {
+        if (!(node instanceof YamlNode.Scalar scalar)) {
+            throw invalid(node, path, "must be " + kind(type));
+        }
+        if (type == String.class) {
+            return text(scalar, path);
+        }
+        if (type == Interval.class) {
+            return interval(scalar, path);
+        }
+        if (type.isEnum()) {
+            return word(type, scalar, path);
+        }
+        return type == boolean.class || type == Boolean.class ? truth(scalar, path) : number(type, scalar, path);
+    }
+
+    /** Describes a type for messages and documentation. */
+    static String kind(Class<?> type) {
+        if (type == int.class || type == Integer.class || type == long.class || type == Long.class) {
+            return "an integer";
+        }
+        if (type == double.class || type == Double.class) {
+            return "a number";
+        }
+        if (type == boolean.class || type == Boolean.class) {
+            return "true or false";
+        }
+        if (type == String.class) {
+            return "text";
+        }
+        if (type == Interval.class) {
+            return Interval.FORMS;
+        }
+        if (type.isEnum()) {
+            return "one of " + String.join(", ", words(type));
+        }
+        throw new IllegalStateException("Cannot read a recipe into %s: no such type of key".formatted(type.getName()));
+    }
+
+    /** Returns whether the text needs quotes to be parsed as a string. */
+    static boolean needsQuotes(String text) {
+        return NUMBER.matcher(text).matches()
+                || text.matches("|~|null|true|false|[-+]?\\.(inf|nan)|[-+]?0[xob][0-9a-fA-F_]+");
+    }
+
+    private static String text(YamlNode.Scalar scalar, String path) {
+        if (!scalar.quoted() && needsQuotes(scalar.text())) {
+            throw invalid(scalar, path, "must be a string: put it in quotes");
+        }
+        return scalar.text();
+    }
+
+    private static Interval interval(YamlNode.Scalar scalar, String path) {
+        for (Interval named : List.of(Interval.PASS, Interval.NEVER)) {
+            if (named.toString().equals(scalar.text())) {
+                return named;
+            }
+        }
+        double steps = (Double) number(Interval.class, scalar, path);
+        if (!Interval.isValid(steps) || LEADING_ZERO.matcher(scalar.text()).matches()) {
+            throw invalid(scalar, path, "must be " + Interval.FORMS);
+        }
+        return Interval.of(steps);
+    }
+
+    private static boolean truth(YamlNode.Scalar scalar, String path) {
+        Boolean truth = TRUTHS.get(scalar.text().strip().toLowerCase(Locale.ROOT));
+        if (truth == null) {
+            throw invalid(scalar, path, "must be true or false");
+        }
+        return truth;
+    }
+
+    private static Object number(Class<?> type, YamlNode.Scalar scalar, String path) {
+        String text = UNDERSCORE.matcher(scalar.text().strip()).replaceAll("");
+        if (!NUMBER.matcher(text).matches()) {
+            throw invalid(scalar, path, "must be " + kind(type));
+        }
+        if (type != double.class && type != Double.class && type != Interval.class) {
+            return whole(type, text, scalar, path);
+        }
+        double number = Double.parseDouble(text);
+        if (!Double.isFinite(number)) {
+            throw invalid(scalar, path, "must be " + kind(type));
+        }
+        return number;
+    }
+
+    /** Parses an integer, also accepting forms that programs emit, such as {@code 1e+06} and {@code 20.0}. */
+    private static Object whole(Class<?> type, String text, YamlNode.Scalar scalar, String path) {
+        boolean isInt = type == int.class || type == Integer.class;
+        try {
+            BigDecimal number = new BigDecimal(text);
+            if (!LEADING_ZERO.matcher(text).matches()
+                    && number.stripTrailingZeros().scale() <= 0) {
+                return isInt ? (Object) number.intValueExact() : (Object) number.longValueExact();
+            }
+        } catch (ArithmeticException e) {
+            long largest = isInt ? Integer.MAX_VALUE : Long.MAX_VALUE;
+            throw invalid(scalar, path, "must be an integer with an absolute value of at most %d".formatted(largest));
+        } catch (NumberFormatException e) {
+            // The exponent is out of range; report the error below.
+        }
+        throw invalid(scalar, path, "must be an integer");
+    }
+
+    private static Object word(Class<?> type, YamlNode.Scalar scalar, String path) {
+        for (Object constant : type.getEnumConstants()) {
+            if (Names.of((Enum<?>) constant).equals(scalar.text())) {
+                return constant;
+            }
+        }
+        String what = "Unknown %s: %s (%s)"
+                .formatted(RecordReader.lastKey(path), scalar.text(), Names.choice(scalar.text(), words(type)));
+        throw RecordReader.failure(what, scalar, path);
+    }
+
+    /** The constants of an enum as recipes write them. */
+    public static List<String> words(Class<?> type) {
+        return Arrays.stream(type.getEnumConstants())
+                .map(constant -> Names.of((Enum<?>) constant))
+                .toList();
+    }
+
+    private static RunException invalid(YamlNode node, String path, String rule) {
+        return RecordReader.invalid(node, path, rule);
+    }
+}

@@ -1,0 +1,58 @@
+package org.waggle.common.recipe.yaml;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.Purpose;
+import org.waggle.common.spi.ComponentRegistry;
+
+/**
+ * A named preset of components and hyperparameters for a phase. A recipe can override any key.
+ *
+ * @param name its {@code type} in {@code phases}
+ * @param about one-sentence description
+ * @param paper citation
+ * @param purpose its group in listings; if empty, that of the {@code Paper} that names it
+ * @param keys the phase's non-default keys, as YAML
+ */
+public record TrainingMethod(String name, String about, String paper, Optional<Purpose> purpose, String keys) {
+    /** The methods of all plugins, by name. */
+    public static SortedMap<String, TrainingMethod> of(ComponentRegistry registry) {
+        SortedMap<String, TrainingMethod> methods = new TreeMap<>();
+        registry.methods().forEach((name, yaml) -> methods.put(name, read(name, yaml)));
+        return methods;
+    }
+
+    /** Parses a method's YAML file. */
+    public static TrainingMethod read(String name, String yaml) {
+        YamlNode root = parsed(name, yaml);
+        YamlNode keys = YamlPath.child(root, "keys").orElseThrow(() -> missing(name, "keys"));
+        Optional<Purpose> purpose = YamlPath.child(root, "purpose")
+                .map(value -> (Purpose) ScalarReader.read(Purpose.class, value, "purpose"));
+        return new TrainingMethod(
+                name, text(root, name, "about"), text(root, name, "paper"), purpose, YamlText.of(keys));
+    }
+
+    private static String text(YamlNode root, String name, String key) {
+        return YamlPath.child(root, key)
+                .map(value -> (String) ScalarReader.read(String.class, value, key))
+                .orElseThrow(() -> missing(name, key));
+    }
+
+    private static RunException missing(String name, String key) {
+        return RunException.input("Missing value: %s of method %s (a method has about, paper and keys)", key, name);
+    }
+
+    private static YamlNode parsed(String name, String yaml) {
+        return new YamlParser("method " + name, line -> "method %s line %d".formatted(name, line)).parse(yaml);
+    }
+
+    /** Returns this method's phase, without overrides. */
+    public YamlNode.Mapping phase() {
+        return parsed(name, keys) instanceof YamlNode.Mapping phase
+                ? phase
+                : new YamlNode.Mapping(Map.of(), "method " + name);
+    }
+}

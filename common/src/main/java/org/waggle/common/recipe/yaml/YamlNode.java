@@ -1,0 +1,71 @@
+package org.waggle.common.recipe.yaml;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
+public sealed interface YamlNode {
+    /** File and line of its key (of itself, in a list), or the override that it comes from. */
+    String place();
+
+    /** Returns its description for error messages. */
+    String shown();
+
+    /** True for a key without a value, and for {@code null} and {@code ~}. */
+    default boolean missing() {
+        return false;
+    }
+
+    /** Returns a deep copy that can be modified independently. */
+    default YamlNode copy() {
+        return this;
+    }
+
+    /**
+     * An untyped scalar, which the reader interprets as a string, number, boolean or null.
+     *
+     * @param text the value without quotes
+     * @param quoted true if it is quoted or a block scalar, which makes it valid as a string and never null
+     */
+    record Scalar(String text, boolean quoted, String place) implements YamlNode {
+        @Override
+        public boolean missing() {
+            return !quoted && (text.isEmpty() || text.equals("null") || text.equals("~"));
+        }
+
+        @Override
+        public String shown() {
+            return quoted ? '"' + text.replace("\n", "\\n") + '"' : text;
+        }
+    }
+
+    /** A list. */
+    record Items(List<YamlNode> items, String place) implements YamlNode {
+        @Override
+        public String shown() {
+            return "a list";
+        }
+
+        @Override
+        public YamlNode copy() {
+            return new Items(new ArrayList<>(items.stream().map(YamlNode::copy).toList()), place);
+        }
+    }
+
+    /** A map from keys to values, in the order of the text. */
+    record Mapping(Map<String, YamlNode> values, String place) implements YamlNode {
+        @Override
+        public String shown() {
+            return "a map";
+        }
+
+        @Override
+        public YamlNode copy() {
+            Map<String, YamlNode> copies = new LinkedHashMap<>();
+            values.forEach((key, value) -> copies.put(key, value.copy()));
+            return new Mapping(copies, place);
+        }
+    }
+}

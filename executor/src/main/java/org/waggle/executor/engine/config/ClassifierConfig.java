@@ -1,0 +1,225 @@
+package org.waggle.executor.engine.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.architecture.Multimodal;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.EncoderInput;
+import org.waggle.common.recipe.PromptRecipe;
+import org.waggle.executor.engine.ScoredToken;
+
+/** The keys of {@code config.json} that describe a reward model's head and pooling. Immutable. */
+public final class ClassifierConfig {
+    private static final String FILE = "config.json";
+    private static final String PROMPTS = "waggle_prompts";
+    private static final String SCORED_TOKEN = "waggle_scored_token";
+    private static final String INPUT = "waggle_input";
+    private static final String TRUNCATE = "waggle_truncate";
+    private static final String PADDING = "pad_token_id";
+    private static final String LABELS = "id2label";
+    private static final String PROBLEM = "problem_type";
+    private static final String REGRESSION = "regression";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final ObjectNode root;
+
+    private ClassifierConfig(ObjectNode root) {
+        this.root = root;
+    }
+
+    /**
+     * Parses the configuration among a model's files.
+     *
+     * @throws RunException if it is not a JSON object
+     */
+    public static ClassifierConfig of(Map<String, String> files) {
+        try {
+            if (JSON.readTree(files.getOrDefault(FILE, "{}")) instanceof ObjectNode root) {
+                return new ClassifierConfig(root);
+            }
+        } catch (JsonProcessingException e) {
+            throw RunException.input("Cannot read %s: not JSON (%s)", FILE, e.getOriginalMessage());
+        }
+        throw RunException.input("Cannot read %s: not a JSON object", FILE);
+    }
+
+    /** Returns a model's files with this configuration. */
+    public Map<String, String> into(Map<String, String> files) {
+        Map<String, String> all = new TreeMap<>(files);
+        all.put(FILE, root.toPrettyString() + "\n");
+        return all;
+    }
+
+    /** Whether Waggle trained the head. Its rows are then an ensemble of reward heads, not classes. */
+    public boolean isTrainedHere() {
+        return root.has(PROMPTS) || root.has(SCORED_TOKEN);
+    }
+
+    /** Whether it was trained on prompts without a chat template. */
+    public boolean hasPlainPrompts() {
+        return root.path(PROMPTS).asText().equals("plain");
+    }
+
+    /** Returns where the score is read. Earlier releases recorded only the prompt format. */
+    public ScoredToken scoredToken() {
+        if (!root.has(SCORED_TOKEN)) {
+            return root.has(PROMPTS) && !root.has(INPUT) ? ScoredToken.END_OF_TURN : ScoredToken.LAST;
+        }
+        return Stream.of(ScoredToken.values())
+                .filter(token -> token.stored().equals(root.path(SCORED_TOKEN).asText()))
+                .findFirst()
+                .orElseThrow(() -> RunException.input(
+                        "Cannot read %s: %s is %s (must be last or end-of-turn)",
+                        FILE, SCORED_TOKEN, root.path(SCORED_TOKEN)));
+    }
+
+    /** Whether it names a sequence classification class, which that of a base encoder does not. */
+    public boolean isClassifier() {
+        return Architectures.isClassifier(node());
+    }
+
+    /** Returns the {@code model_type}. */
+    public String modelType() {
+        return node().text("model_type", "");
+    }
+
+    /** Returns the standard deviation of newly initialized matrices. */
+    public double initializerRange() {
+        return node().number("initializer_range", 0.02);
+    }
+
+    /** Returns what an encoder reads; never {@code AUTO}. */
+    public EncoderInput input() {
+        return EncoderInput.valueOf(
+                node().oneOf(INPUT, "pair", "joined", "completion").toUpperCase(Locale.ROOT));
+    }
+
+    /** Whether an encoder truncates overlong input. */
+    public boolean truncates() {
+        return node().flag(TRUNCATE, false);
+    }
+
+    /** Returns it with an encoder's input recorded; {@code AUTO} records the current one. */
+    public ClassifierConfig withInput(EncoderInput input) {
+        String name = (input == EncoderInput.AUTO ? input() : input).name().toLowerCase(Locale.ROOT);
+        return new ClassifierConfig(root.deepCopy().put(INPUT, name));
+    }
+
+    /** Returns it with truncation enabled. */
+    public ClassifierConfig truncating() {
+        return new ClassifierConfig(root.deepCopy().put(TRUNCATE, true));
+    }
+
+    private ConfigNode node() {
+        return new ConfigNode(root, FILE);
+    }
+
+    /** Returns the id of the padding token, or -1 without one. */
+    public int padding() {
+        return Multimodal.textKeys(root).path(PADDING).asInt(-1);
+    }
+
+    /** Whether it states the number of labels. */
+    public boolean hasLabels() {
+        return root.hasNonNull(LABELS) || root.hasNonNull("num_labels");
+    }
+
+    /** Returns the names of the labels by index, [count]. */
+    public List<String> labels(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(label -> root.path(LABELS).path(String.valueOf(label)).asText("LABEL_" + label))
+                .toList();
+    }
+
+    /** Whether several labels would exclude each other, so that their probabilities are a softmax. */
+    public boolean hasExclusiveLabels() {
+        return !isTrainedHere()
+                && !Set.of("multi_label_classification", REGRESSION)
+                        .contains(root.path(PROBLEM).asText());
+    }
+
+    /** Returns the configuration of the same decoder with a new head: unnamed labels and no padding token. */
+    public ClassifierConfig withHead(int labels) {
+        ObjectNode changed = root.deepCopy();
+        textKeys(changed).putNull(PADDING);
+        return new ClassifierConfig(changed).withEncoderHead(labels);
+    }
+
+    /** The same for an encoder, which keeps its padding token: RoBERTa's positions depend on it. */
+    public ClassifierConfig withEncoderHead(int labels) {
+        ObjectNode changed = root.deepCopy();
+        changed.putArray("architectures").add(Architectures.classifier(node()));
+        changed.remove(List.of("num_labels", PROBLEM));
+        return new ClassifierConfig(changed).imported().withLabels(labels);
+    }
+
+    /** Returns it with transformers' default names for a number of labels. */
+    public ClassifierConfig withLabels(int count) {
+        ObjectNode changed = root.deepCopy();
+        ObjectNode names = changed.putObject(LABELS);
+        ObjectNode ids = changed.putObject("label2id");
+        for (int label = 0; label < count; label++) {
+            names.put(String.valueOf(label), "LABEL_" + label);
+            ids.put("LABEL_" + label, label);
+        }
+        return new ClassifierConfig(changed);
+    }
+
+    /** Returns it for a head that regresses on ratings, with the attributes as its labels. */
+    public ClassifierConfig withAttributes(List<String> attributes) {
+        ObjectNode changed = root.deepCopy().put(PROBLEM, REGRESSION);
+        ObjectNode names = changed.putObject(LABELS);
+        ObjectNode ids = changed.putObject("label2id");
+        for (int label = 0; label < attributes.size(); label++) {
+            names.put(String.valueOf(label), attributes.get(label));
+            ids.put(attributes.get(label), label);
+        }
+        return new ClassifierConfig(changed);
+    }
+
+    /** Whether its outputs estimate the same reward, so that their mean is a score. */
+    public boolean isEnsemble() {
+        return isTrainedHere() && !root.path(PROBLEM).asText().equals(REGRESSION);
+    }
+
+    /** Returns it without Waggle's keys, for a head that another library trained. */
+    public ClassifierConfig imported() {
+        return new ClassifierConfig(root.deepCopy().remove(List.of(PROMPTS, SCORED_TOKEN)));
+    }
+
+    /** Returns it with a padding token. */
+    public ClassifierConfig withPadding(int id) {
+        ObjectNode changed = root.deepCopy();
+        textKeys(changed).put(PADDING, id);
+        return new ClassifierConfig(changed);
+    }
+
+    private static ObjectNode textKeys(ObjectNode config) {
+        return (ObjectNode) Multimodal.textKeys(config);
+    }
+
+    /** Returns it with the scored token recorded. */
+    public ClassifierConfig scoredAt(ScoredToken token) {
+        return new ClassifierConfig(root.deepCopy().put(SCORED_TOKEN, token.stored()));
+    }
+
+    /** Returns it with the prompt format and scored token of a training run. */
+    public ClassifierConfig trained(PromptRecipe prompts, ScoredToken token) {
+        return trained(prompts).scoredAt(token);
+    }
+
+    /** Returns it with the prompt format of a training run. */
+    public ClassifierConfig trained(PromptRecipe prompts) {
+        String format = prompts instanceof PromptRecipe.Chat ? "chat" : "plain";
+        return new ClassifierConfig(root.deepCopy().put(PROMPTS, format));
+    }
+}

@@ -1,0 +1,70 @@
+package org.waggle.executor.engine.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import org.waggle.common.architecture.ConfigNode;
+import org.waggle.common.architecture.Multimodal;
+import org.waggle.common.failure.RunException;
+
+/** The keys of a {@code config.json} that say how its weights are quantized. */
+public final class QuantizationConfig {
+    /** What to use in place of an unsupported format. */
+    public static final String REMEDY =
+            "use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes NF4 version";
+
+    private static final String KEY = "quantization_config";
+    private static final String BITSANDBYTES = "bitsandbytes";
+
+    private QuantizationConfig() {}
+
+    /** Refuses every format but bitsandbytes NF4, by name. */
+    static void requireSupported(ConfigNode config) {
+        unsupported(config)
+                .or(() -> unsupported(new ConfigNode(Multimodal.textKeys(config.node()), config.where())))
+                .ifPresent(format -> {
+                    throw RunException.input(
+                            "Cannot read %s: unsupported %s: %s (%s)", config.where(), KEY, format, REMEDY);
+                });
+    }
+
+    private static Optional<String> unsupported(ConfigNode config) {
+        if (config.node().path("quantization").has("bits")) {
+            return Optional.of("MLX");
+        }
+        if (config.has("compression_config")) {
+            return Optional.of("compressed-tensors");
+        }
+        return Optional.of(KEY)
+                .filter(config::has)
+                .map(config::child)
+                .map(QuantizationConfig::format)
+                .filter(format -> !format.equals(BITSANDBYTES + " nf4"));
+    }
+
+    private static String format(ConfigNode keys) {
+        // Early bitsandbytes folders name no method.
+        if (keys.flag("load_in_8bit", false)) {
+            return BITSANDBYTES + " int8";
+        }
+        String method = keys.text("quant_method", keys.flag("load_in_4bit", false) ? BITSANDBYTES : "no quant_method");
+        return method.equals(BITSANDBYTES) ? method + " " + keys.text("bnb_4bit_quant_type", "fp4") : method;
+    }
+
+    /** Returns a valid configuration for the dequantized weights; unchanged if it names no quantization. */
+    public static String removed(String json) {
+        try {
+            ObjectNode config = (ObjectNode) new ObjectMapper().readTree(json);
+            List<ObjectNode> nodes = List.of(config, (ObjectNode) Multimodal.textKeys(config));
+            if (nodes.stream().noneMatch(node -> node.hasNonNull(KEY))) {
+                return json;
+            }
+            nodes.forEach(node -> node.remove(List.of(KEY, "_pre_quantization_dtype")));
+            return config.toPrettyString() + "\n";
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("Invalid configuration: not JSON", e);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package org.waggle.executor.engine.decoding;
+
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.runtime.Tensors;
+
+/**
+ * One forward pass of an append (spans.py), over packed tokens. Where a slot's tokens are cut into spans depends on
+ * that slot alone.
+ */
+final class AppendPass {
+
+    private final List<Span> spans = new ArrayList<>();
+    private int tokens;
+
+    /**
+     * Consecutive tokens of one slot.
+     *
+     * @param row of the cache
+     * @param offset position of the first token
+     */
+    record Span(int row, int offset, int[] tokens) {
+        private Span piece(int from) {
+            return new Span(
+                    row,
+                    offset + from,
+                    Arrays.copyOfRange(tokens, from, Math.min(tokens.length, from + PrefillLimits.SPAN_TOKENS)));
+        }
+    }
+
+    private AppendPass() {}
+
+    /**
+     * Returns the passes that feed spans of any length. They must run in order.
+     *
+     * @param limit most tokens of a pass; a span that exceeds it has a pass of its own
+     */
+    static List<AppendPass> of(List<Span> spans, int limit) {
+        List<AppendPass> passes = new ArrayList<>();
+        for (Span span : spans) {
+            for (int from = 0; from < span.tokens().length; from += PrefillLimits.SPAN_TOKENS) {
+                Span piece = span.piece(from);
+                if (passes.isEmpty() || passes.get(passes.size() - 1).tokens + piece.tokens().length > limit) {
+                    passes.add(new AppendPass());
+                }
+                passes.get(passes.size() - 1).add(piece);
+            }
+        }
+        return passes;
+    }
+
+    /** Feeds the tokens to a cache that has room for them. */
+    void run(GeneratingPolicy policy, IValue weights, SlotCache cache) {
+        int padded = Padding.prompt(tokens);
+        int[] ids = new int[padded];
+        int[] positions = new int[padded];
+        int[] table = new int[4 * spans.size()];
+        int start = 0;
+        for (int i = 0; i < spans.size(); i++) {
+            Span span = spans.get(i);
+            int end = start + span.tokens().length;
+            System.arraycopy(new int[] {span.row(), span.offset(), start, end}, 0, table, 4 * i, 4);
+            for (int token = start; token < end; token++) {
+                ids[token] = span.tokens()[token - start];
+                positions[token] = span.offset() + token - start;
+            }
+            start = end;
+        }
+        try (PtNDManager scope = policy.scope()) {
+            policy.decoding()
+                    .append(
+                            weights,
+                            cache,
+                            Tensors.longs(scope, Padding.pairs(ids, positions), 2, padded),
+                            Tensors.longs(scope, table, spans.size(), 4));
+        }
+    }
+
+    private void add(Span span) {
+        spans.add(span);
+        tokens += span.tokens().length;
+    }
+}

@@ -1,0 +1,286 @@
+package org.waggle.executor.engine.decoding;
+
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.waggle.common.data.SamplingSettings;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.common.spi.DecodingSession.Bias;
+import org.waggle.common.spi.DecodingSession.Candidates;
+import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.tokenizer.Tokenizer;
+
+/**
+ * A decoding session with a preallocated KV cache, which has one position for each token of each slot.
+ *
+ * <p>Rows and lengths are padded ({@link Padding}) and each slot has its own positions, so the other slots can only
+ * change the rounding of its logits, and after {@link #isolate} not even that. Not thread-safe.
+ */
+final class CachedDecoding implements DecodingSession {
+    private final GeneratingPolicy policy;
+    private final IValue weights;
+    private final Tokenizer tokenizer;
+    private final DecodingForm form;
+    private final int slots;
+    private final int maxLength;
+    private final SlotCache cache;
+    private final DecodingStep step;
+    private final SlotTable table;
+    private final int fewRows;
+    private boolean isIsolated;
+
+    private CachedDecoding(GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+        int rows = Padding.rows(slots);
+        this.policy = policy;
+        this.weights = policy.decodingModel().acquire();
+        this.tokenizer = tokenizer;
+        this.form = form;
+        this.slots = slots;
+        this.maxLength = maxLength;
+        this.fewRows = Padding.fewRows(policy.shape().layout());
+        this.table = new SlotTable(rows);
+        // One spare position: a full slot still writes there when other slots are stepped.
+        this.cache = new SlotCache(policy, form, rows, maxLength + 1);
+        this.step = new DecodingStep(policy, weights, cache, tokenizer.ends());
+    }
+
+    /**
+     * Opens a session with empty slots.
+     *
+     * @param slots number of sequences decoded at once, at least 1
+     * @param maxLength maximum tokens of prompt plus completion, at most the policy's context length
+     */
+    static CachedDecoding open(GeneratingPolicy policy, Tokenizer tokenizer, int slots, int maxLength) {
+        return open(policy, tokenizer, policy.decoding().form(), slots, maxLength);
+    }
+
+    /**
+     * Like {@link #open(GeneratingPolicy, Tokenizer, int, int)}, but with a given decoding form instead of the fastest.
+     */
+    static CachedDecoding open(
+            GeneratingPolicy policy, Tokenizer tokenizer, DecodingForm form, int slots, int maxLength) {
+        if (!policy.shape().hasLmHead()) {
+            throw RunException.input("Cannot generate with the model: it is a classifier with no LM head");
+        }
+        int positions = policy.shape().maxPositions();
+        if (slots < 1 || maxLength < 1 || maxLength > positions) {
+            throw RunException.input(
+                    "Invalid decoding session: %d slots of %d tokens (must be at least 1, and at most the"
+                            + " model's context length %d)",
+                    slots, maxLength, positions);
+        }
+        return new CachedDecoding(policy, tokenizer, form, slots, maxLength);
+    }
+
+    @Override
+    public int slots() {
+        return slots;
+    }
+
+    @Override
+    public boolean ends(int token) {
+        return tokenizer.ends(token);
+    }
+
+    @Override
+    public String text(int[] tokens) {
+        return tokenizer.decode(tokens);
+    }
+
+    /**
+     * Has no effect on a GPU, whose matrix multiplications depend on the batch anyway, so more calls only cost time.
+     */
+    @Override
+    public void isolate() {
+        isIsolated = policy.settings().gpu().isEmpty();
+    }
+
+    @Override
+    public ComputedPrompts prefill(List<int[]> prompts) {
+        for (int[] prompt : prompts) {
+            if (prompt.length < 1 || prompt.length >= maxLength) {
+                throw RunException.input(
+                        "Invalid prompt: %d tokens (must be at least 1 and leave room for a completion in %d)",
+                        prompt.length, maxLength);
+            }
+        }
+        return new ComputedPrompts(policy, weights, prompts, isIsolated);
+    }
+
+    @Override
+    public void seat(Prefix prefix, int[] rows, int[] slots) {
+        ComputedPrompts prompts = (ComputedPrompts) prefix;
+        int[] places = new int[slots.length];
+        for (int i = 0; i < slots.length; i++) {
+            places[i] = table.row(slots[i]);
+            table.seat(slots[i], prompts.length(rows[i]));
+        }
+        prompts.seat(cache, rows, places);
+    }
+
+    @Override
+    public void append(int[] slots, int[][] tokens) {
+        requireAppendable(slots, tokens);
+        List<AppendPass.Span> spans = new ArrayList<>();
+        for (int i = 0; i < slots.length; i++) {
+            if (tokens[i].length > 0) {
+                spans.add(withPending(slots[i], tokens[i]));
+            }
+            table.extend(slots[i], tokens[i].length);
+        }
+        cache.reserve(table.longest());
+        AppendPass.of(spans, isIsolated ? fewRows : PrefillLimits.CHUNK_TOKENS)
+                .forEach(pass -> pass.run(policy, weights, cache));
+    }
+
+    private AppendPass.Span withPending(int slot, int[] tokens) {
+        int[] pending = table.pending(slot) == SlotTable.NOTHING_TO_FEED ? new int[0] : new int[] {table.pending(slot)};
+        int[] fed =
+                IntStream.concat(Arrays.stream(pending), Arrays.stream(tokens)).toArray();
+        return new AppendPass.Span(table.row(slot), table.length(slot) - pending.length, fed);
+    }
+
+    private void requireAppendable(int[] slots, int[][] tokens) {
+        if (tokens.length != slots.length || Arrays.stream(slots).distinct().count() != slots.length) {
+            throw new IllegalArgumentException("Invalid slots: %s (must be distinct, one for each of %d token arrays)"
+                    .formatted(Arrays.toString(slots), tokens.length));
+        }
+        for (int i = 0; i < slots.length; i++) {
+            requireOccupied(slots[i]);
+            if (table.length(slots[i]) + tokens[i].length >= maxLength) {
+                throw RunException.input(
+                        "Invalid append: %d tokens after %d (must leave room for a completion in %d)",
+                        tokens[i].length, table.length(slots[i]), maxLength);
+            }
+            policy.requireKnown(Arrays.stream(tokens[i]).asLongStream());
+        }
+    }
+
+    @Override
+    public void force(int slot, int token) {
+        policy.requireKnown(LongStream.of(token));
+        if (table.pending(slot) == SlotTable.NOTHING_TO_FEED) {
+            throw new IllegalStateException("Invalid slot: " + slot + " (must have sampled a token to replace)");
+        }
+        table.replace(slot, token);
+    }
+
+    @Override
+    public void fork(int[] from, int[] to) {
+        if (from.length != to.length
+                || Arrays.stream(to).distinct().count() != to.length
+                || Arrays.stream(to).anyMatch(slot -> slot < 0 || slot >= slots)) {
+            throw new IllegalArgumentException("Invalid slots: %s (must be distinct, one for each of %d sources)"
+                    .formatted(Arrays.toString(to), from.length));
+        }
+        Arrays.stream(from).forEach(this::requireOccupied);
+        int[] copied =
+                IntStream.range(0, from.length).filter(i -> from[i] != to[i]).toArray();
+        if (copied.length > 0) {
+            cache.move(
+                    Padding.pairs(
+                            Arrays.stream(copied).map(i -> table.row(from[i])).toArray(),
+                            Arrays.stream(copied).map(i -> table.row(to[i])).toArray()),
+                    Arrays.stream(from).map(table::length).max().orElseThrow());
+            table.copy(from, to);
+        }
+    }
+
+    private void requireOccupied(int slot) {
+        if (slot < 0 || slot >= slots || table.length(slot) < 1) {
+            throw new IllegalStateException("Invalid slot: " + slot + " (must be occupied)");
+        }
+    }
+
+    @Override
+    public List<Candidates> peek(int[] slots, int top, List<int[]> named, double temperature) {
+        named.forEach(tokens -> policy.requireKnown(Arrays.stream(tokens).asLongStream()));
+        int listed = Math.min(top, policy.shape().vocabulary());
+        SamplingSettings settings = new SamplingSettings(temperature, 0, 1, 0, 1);
+        Candidates[] candidates = new Candidates[slots.length];
+        inParts(slots, (part, scope) -> {
+            PtNDArray logits = step.logits(part.order(scope, new float[slots.length], settings, isIsolated), scope);
+            List<int[]> byRow = part.byRow(named, new int[0]);
+            part.read(
+                    Guidance.candidates(policy, logits, listed, byRow, settings.scoringTemperature(), scope),
+                    candidates);
+        });
+        return List.of(candidates);
+    }
+
+    @Override
+    public Draw step(int[] slots, float[] uniforms, SamplingSettings settings) {
+        return step(slots, uniforms, settings, List.of());
+    }
+
+    @Override
+    public Draw step(int[] slots, float[] uniforms, SamplingSettings settings, List<Bias> biases) {
+        biases.forEach(bias -> policy.requireKnown(Arrays.stream(bias.tokens()).asLongStream()));
+        boolean isBiased = biases.stream().anyMatch(bias -> bias.tokens().length > 0);
+        Draw draw = new Draw(
+                new int[slots.length], new float[slots.length], new float[slots.length], new float[slots.length]);
+        inParts(slots, (part, scope) -> {
+            DecodingStep.Order order = part.order(scope, uniforms, settings, isIsolated);
+            PtNDArray out = isBiased ? step.run(order, part.byRow(biases, Bias.NONE), scope) : step.run(order, scope);
+            part.read(Tensors.floats(out), draw);
+        });
+        return draw;
+    }
+
+    /** Runs an action for each range of rows that one call of the script computes. */
+    private void inParts(int[] slots, BiConsumer<StepRows, PtNDManager> action) {
+        if (slots.length == 0) {
+            return;
+        }
+        int rows = gather(slots);
+        cache.reserve(table.longest() + 1);
+        int atOnce = isIsolated ? fewRows : rows;
+        for (int first = 0; first < rows; first += atOnce) {
+            StepRows part = new StepRows(table, first, Math.min(atOnce, rows - first), slots);
+            if (!part.isIdle()) {
+                try (PtNDManager scope = policy.scope()) {
+                    action.accept(part, scope);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        step.close();
+        cache.close();
+        policy.decodingModel().release();
+    }
+
+    /** Returns the padded row count: on a GPU a power of two, so that a session needs few CUDA graphs. */
+    private int rows(int used) {
+        return form == DecodingForm.GROWING
+                ? Padding.rows(used)
+                : Math.min(Padding.rows(slots), Padding.rows(Integer.highestOneBit(2 * used - 1)));
+    }
+
+    /** Compacts the slots if that halves the rows, and returns the number of rows to compute. */
+    private int gather(int[] slots) {
+        for (int slot : slots) {
+            if (table.length(slot) < 1 || table.length(slot) >= maxLength) {
+                throw new IllegalStateException(
+                        "Invalid slot: %d (must be occupied and hold fewer than %d tokens, holds %d)"
+                                .formatted(slot, maxLength, table.length(slot)));
+            }
+        }
+        int needed = Padding.rows(slots.length);
+        if (2 * needed <= Padding.rows(table.rowsUsed(slots))) {
+            cache.move(table.gather(slots), table.longest());
+        }
+        return rows(table.rowsUsed(slots));
+    }
+}

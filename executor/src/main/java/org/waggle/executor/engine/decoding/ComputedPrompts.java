@@ -1,0 +1,117 @@
+package org.waggle.executor.engine.decoding;
+
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.waggle.common.spi.DecodingSession;
+import org.waggle.executor.engine.Padding;
+import org.waggle.executor.engine.PrefillLimits;
+import org.waggle.executor.engine.runtime.Tensors;
+
+/**
+ * The KV cache entries of prefilled prompts, which can be copied into any number of slots. Together they could be as
+ * large as the KV cache, so the first {@code seat} call computes and releases one part at a time. Later calls keep
+ * them.
+ */
+final class ComputedPrompts implements DecodingSession.Prefix {
+
+    private final GeneratingPolicy policy;
+    private final IValue weights;
+    private final List<int[]> prompts;
+    private final PtNDManager manager;
+    private final List<Part> parts = new ArrayList<>();
+    private final Map<Part, List<PtNDArray>> computed = new HashMap<>();
+    private boolean keepsParts;
+
+    /**
+     * The prompts of one forward pass, with indices in {@code [from, to)}.
+     *
+     * @param rows padded number of prompts
+     * @param length padded length of each prompt
+     */
+    private record Part(int from, int to, int rows, int length) {}
+
+    /** If {@code isolated}, each prompt gets its own forward pass, whose shapes depend on no other prompt. */
+    ComputedPrompts(GeneratingPolicy policy, IValue weights, List<int[]> prompts, boolean isolated) {
+        prompts.forEach(prompt -> policy.requireKnown(Arrays.stream(prompt).asLongStream()));
+        this.policy = policy;
+        this.weights = weights;
+        this.prompts = prompts.stream().map(int[]::clone).toList();
+        this.manager = policy.scope();
+        int longest = prompts.stream().mapToInt(prompt -> prompt.length).max().orElse(1);
+        int size = isolated ? 1 : PrefillLimits.rowsPerPart(Padding.prompt(longest));
+        for (int from = 0; from < prompts.size(); from += size) {
+            int count = Math.min(size, prompts.size() - from);
+            int length = Padding.prompt(isolated ? length(from) : longest);
+            parts.add(new Part(from, from + count, isolated ? 1 : Padding.prompts(count, length), length));
+        }
+    }
+
+    int length(int row) {
+        return prompts.get(row).length;
+    }
+
+    /** Copies row {@code rows[i]} into row {@code to[i]} of a session's cache. */
+    void seat(SlotCache cache, int[] rows, int[] to) {
+        for (Part part : parts) {
+            int[] here = IntStream.range(0, rows.length)
+                    .filter(i -> rows[i] >= part.from() && rows[i] < part.to())
+                    .toArray();
+            if (here.length > 0) {
+                int[] from = Arrays.stream(here).map(i -> rows[i] - part.from()).toArray();
+                int[] into = Arrays.stream(here).map(i -> to[i]).toArray();
+                int longest =
+                        Arrays.stream(here).map(i -> length(rows[i])).max().orElseThrow();
+                cache.seat(entries(part), Padding.pairs(from, into), longest);
+            }
+        }
+        keepsParts = true;
+    }
+
+    /** Computes and keeps all parts, so that a benchmark times none of them. */
+    ComputedPrompts precomputed() {
+        keepsParts = true;
+        parts.forEach(this::entries);
+        return this;
+    }
+
+    @Override
+    public void close() {
+        manager.close();
+    }
+
+    private List<PtNDArray> entries(Part part) {
+        if (!keepsParts) {
+            computed.values().forEach(entries -> entries.forEach(PtNDArray::close));
+            computed.clear();
+        }
+        return computed.computeIfAbsent(part, this::compute);
+    }
+
+    private List<PtNDArray> compute(Part part) {
+        int rows = part.rows();
+        int length = part.length();
+        int[] ids = new int[rows * length];
+        int[] counts = new int[rows];
+        Arrays.fill(counts, 1);
+        for (int row = 0; row < part.to() - part.from(); row++) {
+            int[] prompt = prompts.get(part.from() + row);
+            System.arraycopy(prompt, 0, ids, row * length, prompt.length);
+            counts[row] = prompt.length;
+        }
+        try (PtNDManager scope = policy.scope()) {
+            return policy.decoding()
+                    .prefill(
+                            weights,
+                            Tensors.longs(scope, ids, rows, length),
+                            Tensors.longs(scope, counts, rows),
+                            manager);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package org.waggle.executor.engine.decoding;
+
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.List;
+import org.waggle.executor.engine.runtime.TorchArguments;
+
+/** The calls into a policy's script that differ between the tuned and the general path. */
+public interface DecodingPath {
+    /** What {@link #step} returns if it captured no CUDA graph. */
+    long NO_GRAPH = -1;
+
+    /** Returns the fastest form on the policy's device. */
+    DecodingForm form();
+
+    /** Returns the model for the methods below, given the result of {@code decoding_copies}. The caller closes it. */
+    IValue model(IValue copies);
+
+    /** Returns the list of matrices that a token is multiplied by, with the LM head last. The caller closes it. */
+    IValue matrices(IValue model);
+
+    /**
+     * Computes prompts.
+     *
+     * @param ids [B, L], padded on the right
+     * @param lengths [B]
+     * @return their cache entries (slots.py), which belong to the owner
+     */
+    List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner);
+
+    /**
+     * Feeds tokens to rows of a cache that has room for them.
+     *
+     * @param tokens [2, T]: ids and positions
+     * @param spans [n, 4]; see spans.py
+     */
+    void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans);
+
+    /**
+     * Returns a step's arguments up to the sampling settings.
+     *
+     * @param used padded number of cached tokens that attention reads; 0 if there is nothing to feed
+     * @param runs [2, n]; see {@link KeyRuns}
+     */
+    TorchArguments stepArguments(IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs);
+
+    /**
+     * Runs a step, and returns the number of its CUDA graph or {@link #NO_GRAPH}.
+     *
+     * @param graphBuffer holds the graph's input and output; empty unless a {@link DecodingForm#RECORDED} step is
+     *     captured
+     */
+    long step(TorchArguments arguments, PtNDArray graphBuffer);
+
+    /**
+     * Feeds as {@link #step} does, given its {@link #stepArguments} and the feed; returns logits [rows, vocabulary].
+     */
+    PtNDArray logits(TorchArguments arguments, PtNDManager owner);
+}

@@ -1,0 +1,64 @@
+package org.waggle.executor.engine.decoding;
+
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.List;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.DecodingSpec;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.SessionSpec;
+import org.waggle.executor.engine.loaded.PolicyTensors;
+import org.waggle.executor.engine.loaded.TorchPolicy;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/** Adds decoding sessions to a policy. The tuned and the general path extend it. */
+public abstract class GeneratingPolicy extends TorchPolicy {
+    private final DecodingModel decodingModel = new DecodingModel(this);
+
+    /** Takes ownership of the tensors. */
+    protected GeneratingPolicy(PolicyTensors tensors) {
+        super(tensors);
+    }
+
+    /** Narrows a policy for benchmarks of the engine's internals. */
+    static GeneratingPolicy of(Policy policy) {
+        if (policy instanceof GeneratingPolicy generating) {
+            return generating;
+        }
+        throw RunException.input("Cannot benchmark the model: it is not a decoder");
+    }
+
+    /** Returns the calls that decode with this policy. */
+    protected abstract DecodingPath decoding();
+
+    @Override
+    public <S> S session(SessionSpec<S> spec) {
+        tensors().requireUnchanged();
+        if (spec instanceof DecodingSpec text) {
+            return spec.type().cast(CachedDecoding.open(this, text.tokenizer(), text.slots(), text.maxLength()));
+        }
+        throw new IllegalArgumentException("Invalid session type: %s (must be DecodingSession)"
+                .formatted(spec.type().getSimpleName()));
+    }
+
+    DecodingModel decodingModel() {
+        return decodingModel;
+    }
+
+    /** Calls a method of api.py on the decoding threads. */
+    public void decode(String method, TorchArguments arguments) {
+        TorchRuntime.instance().script().run(settings().decodingThreads(), method, arguments);
+    }
+
+    /** As {@link #decode}; the caller closes the result. */
+    public IValue decodedValue(String method, TorchArguments arguments) {
+        return TorchRuntime.instance().script().value(settings().decodingThreads(), method, arguments);
+    }
+
+    /** As {@link #decode}; the returned tensors belong to the owner. */
+    public List<PtNDArray> decoded(String method, TorchArguments arguments, PtNDManager owner) {
+        return TorchRuntime.instance().script().tensors(settings().decodingThreads(), method, arguments, owner);
+    }
+}

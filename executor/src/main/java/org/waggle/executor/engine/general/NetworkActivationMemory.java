@@ -1,0 +1,91 @@
+package org.waggle.executor.engine.general;
+
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import org.waggle.common.architecture.Attention;
+import org.waggle.common.architecture.Block;
+import org.waggle.common.architecture.Head;
+import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.GpuMemory;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+
+/**
+ * Estimates what autograd keeps on the general path, from the modules that an architecture declares. Activations count
+ * as float32 in any precision, since only the inputs of matrix multiplications are narrower.
+ */
+record NetworkActivationMemory(NetworkShape shape, Precision precision) implements ActivationMemory {
+    /** Attention keeps its scores for up to this many times the head size in keys; beyond that it is fused. */
+    private static final long SCORES = 4;
+
+    @Override
+    public long layers(Activations activations, long tokens) {
+        LongSummaryStatistics layers = shape.network().layers().stream()
+                .mapToLong(layer -> layer.activations() + scores(layer, tokens))
+                .summaryStatistics();
+        long kept = switch (activations) {
+            case KEPT -> layers.getSum();
+            case RECOMPUTED -> layers.getCount() * shape.hidden() + layers.getMax();
+        };
+        // The backward pass holds the output gradients of one layer at a time.
+        long gradients = layers.getMax() / 2;
+        return tokens
+                * Float.BYTES
+                * (kept + gradients + shape.network().outer().activations() + shape.hidden());
+    }
+
+    @Override
+    public long widened() {
+        return 0;
+    }
+
+    @Override
+    public long head(long tokens) {
+        return shape.hasLmHead() ? tokens * shape.vocabulary() * precision.bytes() : 0;
+    }
+
+    /** Returns the sizes on a GPU, where a layer's graph stays alive beside its gradients. */
+    GpuMemory.Layers onGpu() {
+        List<Block> layers = shape.network().layers();
+        LongSummaryStatistics saved =
+                layers.stream().mapToLong(NetworkActivationMemory::savedOnGpu).summaryStatistics();
+        long outer = savedOnGpu(shape.network().outer());
+        List<Attention> attention =
+                layers.stream().map(Block::attention).filter(Objects::nonNull).toList();
+        long matrix = shape.layout().parameters().stream()
+                .filter(Parameter::isLinear)
+                .mapToLong(Parameter::size)
+                .max()
+                .orElse(0);
+        return new GpuMemory.Layers(
+                layers.size(),
+                saved.getSum() + outer,
+                2 * saved.getMax() + outer,
+                saved.getMax(),
+                matrix * Float.BYTES,
+                attention.stream().mapToInt(Attention::heads).max().orElse(0),
+                attention.stream().mapToLong(Attention::keyWidth).max().orElse(0),
+                shape.network().head() instanceof Head.LanguageModel head && head.softCap() > 0);
+    }
+
+    /** Returns a block's bytes per token, with the input of its attention. */
+    private static long savedOnGpu(Block block) {
+        Attention attention = block.attention();
+        long qkv = attention == null ? 0 : attention.queryWidth() + 2L * attention.keyWidth();
+        return Float.BYTES * (block.activations() + qkv);
+    }
+
+    /** Returns the attention scores that a layer keeps per token. */
+    private long scores(Block layer, long tokens) {
+        Attention attention = layer.attention();
+        if (attention == null) {
+            return 0;
+        }
+        // A soft cap rules out fused attention, and keeps the scores both after tanh and after softmax.
+        return attention.softCap() > 0
+                ? 2L * attention.heads() * Math.min(tokens, shape.maxPositions())
+                : SCORES * attention.queryWidth();
+    }
+}

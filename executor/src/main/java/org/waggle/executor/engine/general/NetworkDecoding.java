@@ -1,0 +1,80 @@
+package org.waggle.executor.engine.general;
+
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.jni.IValue;
+import java.util.List;
+import org.waggle.executor.engine.decoding.DecodingForm;
+import org.waggle.executor.engine.decoding.DecodingPath;
+import org.waggle.executor.engine.decoding.SlotCache;
+import org.waggle.executor.engine.runtime.TorchArguments;
+
+/** Decoding on the general path, by network_api.py. */
+record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
+    /** Steps are eager on GPUs too: a CUDA graph cannot capture shapes that depend on data, as those of experts do. */
+    @Override
+    public DecodingForm form() {
+        return DecodingForm.GROWING;
+    }
+
+    @Override
+    public IValue model(IValue copies) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.script()
+                    .value(
+                            threads(),
+                            "decoding_model",
+                            policy.network(arguments).shared(copies));
+        }
+    }
+
+    @Override
+    public IValue matrices(IValue model) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.script().value(threads(), "matrices", model(arguments, model));
+        }
+    }
+
+    @Override
+    public List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            return policy.script()
+                    .tensors(threads(), "prefill", model(arguments.tensor(ids).tensor(lengths), model), owner);
+        }
+    }
+
+    @Override
+    public void append(IValue model, SlotCache cache, PtNDArray tokens, PtNDArray spans) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            arguments.list(cache.entries()).tensor(tokens).tensor(spans);
+            policy.script().run(threads(), "append", model(arguments, model));
+        }
+    }
+
+    @Override
+    public TorchArguments stepArguments(
+            IValue model, List<PtNDArray> cache, DecodingForm form, int used, PtNDArray runs) {
+        return model(new TorchArguments().list(cache), model).integer(used).tensor(runs);
+    }
+
+    @Override
+    public long step(TorchArguments arguments, PtNDArray graphBuffer) {
+        policy.script().run(threads(), "step", arguments);
+        return NO_GRAPH;
+    }
+
+    @Override
+    public PtNDArray logits(TorchArguments arguments, PtNDManager owner) {
+        return policy.script()
+                .tensors(threads(), "next_logits", arguments, owner)
+                .get(0);
+    }
+
+    private TorchArguments model(TorchArguments arguments, IValue model) {
+        return arguments.shared(model).tensor(policy.frequencies());
+    }
+
+    private int threads() {
+        return policy.settings().decodingThreads();
+    }
+}

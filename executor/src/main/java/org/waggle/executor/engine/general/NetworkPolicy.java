@@ -1,0 +1,151 @@
+package org.waggle.executor.engine.general;
+
+import ai.djl.ndarray.NDList;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.executor.engine.EncoderTokens;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.engine.decoding.DecodingPath;
+import org.waggle.executor.engine.decoding.GeneratingPolicy;
+import org.waggle.executor.engine.loaded.Adapter;
+import org.waggle.executor.engine.loaded.PolicyTensors;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArchive;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.runtime.TorchScript;
+
+/** A policy on the general path: network_api.py runs its architecture's script, and autograd derives the gradients. */
+final class NetworkPolicy extends GeneratingPolicy {
+    private final NetworkShape shape;
+    private final TorchScript script;
+    private final Map<String, PtNDArray> namedWeights;
+    private final Map<String, PtNDArray> scriptSettings = new LinkedHashMap<>();
+    private final PtNDArray frequencies;
+    private final NDList parameters;
+    private final NDList constants;
+
+    private NetworkPolicy(NetworkShape shape, PolicyTensors tensors) {
+        super(tensors);
+        PtNDManager manager = tensors.manager();
+        this.shape = shape;
+        this.script = TorchRuntime.instance()
+                .script(TorchArchive.NETWORK_API, shape.network().script());
+        Map<String, PtNDArray> weights = new LinkedHashMap<>();
+        for (int i = 0; i < tensors.weights().size(); i++) {
+            weights.put(layout().parameters().get(i).name(), tensors.weights().get(i));
+        }
+        this.namedWeights = renamed(weights);
+        NetworkSettings numbers = new NetworkSettings(shape.network(), settings());
+        numbers.values().forEach((key, values) -> scriptSettings.put(key, Tensors.doubles(manager, values)));
+        float[] inverse = numbers.frequencies();
+        this.frequencies = onDevice(Tensors.floats(manager, inverse, inverse.length));
+        this.parameters = TorchScript.dictionary("weights", namedWeights)
+                .addAll(TorchScript.dictionary("extras", tensors.extras()));
+        this.constants = TorchScript.dictionary("settings", scriptSettings).addAll(new NDList(frequencies));
+    }
+
+    static NetworkPolicy open(NetworkShape shape, PolicyTensors tensors) {
+        return open(tensors, own -> new NetworkPolicy(shape, own));
+    }
+
+    @Override
+    public NetworkShape shape() {
+        return shape;
+    }
+
+    @Override
+    public Policy adapted(Lora lora, WeightSource source) {
+        return open(shape, tensors().adapted(lora, source));
+    }
+
+    @Override
+    protected DecodingPath decoding() {
+        return new NetworkDecoding(this);
+    }
+
+    @Override
+    protected TorchScript script() {
+        return script;
+    }
+
+    /** Appends the weights, extras and settings. The LM head is {@code lm_head.weight} even if it is tied. */
+    TorchArguments network(TorchArguments arguments) {
+        return arguments.dictionary(namedWeights).dictionary(tensors().extras()).dictionary(scriptSettings);
+    }
+
+    PtNDArray frequencies() {
+        return frequencies;
+    }
+
+    @Override
+    protected NDList tokens(TokenBatch batch, PtNDManager scope) {
+        requireKnown(batch.tokens());
+        if (batch.longest() > shape.maxPositions()) {
+            throw RunException.input(
+                    "Invalid sequence: %d tokens (must be at most %d, the model's context length)",
+                    batch.longest(), shape.maxPositions());
+        }
+        EncoderTokens encoded = shape.isEncoder() ? EncoderTokens.of(batch) : null;
+        NDList tokens = encoded == null
+                ? packed(scope, batch.plan(), batch.sizes(), batch.selection())
+                : packed(scope, encoded.packed().plan(), encoded.packed().sizes(), encoded.selection());
+        int[] types = encoded == null ? new int[batch.computed()] : encoded.types();
+        tokens.add(Tensors.longs(scope, types, types.length));
+        return tokens;
+    }
+
+    @Override
+    protected TorchArguments model(TorchArguments arguments) {
+        return network(arguments).tensor(frequencies);
+    }
+
+    @Override
+    protected NDList parameters() {
+        return parameters;
+    }
+
+    @Override
+    protected NDList constants() {
+        return constants;
+    }
+
+    @Override
+    protected PtNDArray reals(PtNDManager scope, double temperature) {
+        return Tensors.doubles(scope, temperature, adapterScale());
+    }
+
+    @Override
+    protected Backward backward(FlatVector gradient, PtNDManager owner) {
+        Adapter adapter = adapter();
+        ParameterLayout layout = adapter == null ? layout() : adapter.layout().withoutPrefix();
+        // Only an adapter's values are read, but DJL cannot pass an empty dictionary.
+        FlatVector values = adapter == null ? gradient : adapter.values();
+        NDList trained = TorchScript.dictionary("trained", renamed(values.named(layout, owner)));
+        return new Backward(
+                "backward_pass",
+                trained.addAll(TorchScript.dictionary("gradients", renamed(gradient.named(layout, owner)))));
+    }
+
+    /** Returns parameters by their names in the script. */
+    private Map<String, PtNDArray> renamed(Map<String, PtNDArray> stored) {
+        String head = shape.lmHead().orElse("");
+        Map<String, PtNDArray> named = new LinkedHashMap<>();
+        stored.forEach((name, view) -> {
+            named.put(shape.network().nameInScript(name), view);
+            if (name.equals(head)) {
+                // A second view, because a tensor can carry only one name to the script.
+                named.put(ParameterLayout.HEAD, view.reshape(view.getShape()));
+            }
+        });
+        return named;
+    }
+}

@@ -1,0 +1,53 @@
+package org.waggle.executor.engine.general;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.waggle.common.architecture.Block;
+import org.waggle.common.architecture.Weight;
+import org.waggle.common.architecture.Weight.Role;
+
+/**
+ * Narrows a layer's gated MLPs for {@link NetworkProbe}. They hold most of its weights, which can be gigabytes of
+ * experts, and {@code gated_mlp} of blocks.py accepts any inner width.
+ */
+final class ProbeLayer {
+    private static final int TOTAL_WIDTH = 4_096;
+    private static final int MIN_WIDTH = 32;
+
+    private ProbeLayer() {}
+
+    static Block of(Block layer) {
+        Map<String, Set<Weight>> modules =
+                layer.weights().stream().collect(Collectors.groupingBy(ProbeLayer::parent, Collectors.toSet()));
+        List<Weight> gates = layer.weights().stream()
+                .filter(weight -> weight.role() == Role.LINEAR && weight.name().endsWith(".gate_proj.weight"))
+                .filter(gate -> mlp(gate, gate.shape().get(0)).equals(modules.get(parent(gate))))
+                .toList();
+        Map<String, Weight> narrowed = new HashMap<>();
+        for (Weight gate : gates) {
+            int width = Math.max(MIN_WIDTH, Integer.highestOneBit(TOTAL_WIDTH / gates.size()));
+            mlp(gate, Math.min(width, gate.shape().get(0))).forEach(weight -> narrowed.put(weight.name(), weight));
+        }
+        List<Weight> weights = layer.weights().stream()
+                .map(weight -> narrowed.getOrDefault(weight.name(), weight))
+                .toList();
+        return new Block(
+                weights, layer.settings(), layer.attention(), layer.rotary(), layer.state(), layer.activations());
+    }
+
+    /** Returns the weights of a gate's MLP at an inner width. */
+    private static Set<Weight> mlp(Weight gate, int width) {
+        int hidden = gate.shape().get(1);
+        return Set.of(
+                new Weight(gate.name(), List.of(width, hidden), Role.LINEAR),
+                new Weight(parent(gate) + "up_proj.weight", List.of(width, hidden), Role.LINEAR),
+                new Weight(parent(gate) + "down_proj.weight", List.of(hidden, width), Role.LINEAR));
+    }
+
+    private static String parent(Weight weight) {
+        return weight.module().substring(0, weight.module().lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,129 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.ndarray.NDList;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.executor.engine.AdapterLayout;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/** A LoRA adapter in native memory. Its values are float32, whatever the model computes in. */
+public final class Adapter {
+    private final AdapterLayout layout;
+    private final FlatVector values;
+    private final PtNDArray cuts;
+    private final PtNDArray transposed;
+    private final PtNDArray wholes;
+    private final double scale;
+    private final int threads;
+    private final PtNDManager manager;
+
+    /** Allocates a zeroed adapter for the caller to fill. {@code manager} owns its memory. */
+    Adapter(ModelShape shape, Lora lora, ComputeSettings settings, PtNDManager manager) {
+        this.layout = AdapterLayout.of(shape, lora);
+        this.manager = manager;
+        this.threads = settings.threads();
+        this.values = new FlatVector(manager, threads, Precision.FLOAT32, layout.size());
+        long[] table = layout.cuts();
+        this.cuts = Tensors.longs(manager, table, table.length / 9, 9);
+        this.transposed = Tensors.longs(manager, layout.transposed(), table.length / 9);
+        long[] trained = layout.wholes();
+        this.wholes = Tensors.longs(manager, trained, trained.length / 6, 6);
+        this.scale = lora.scale();
+    }
+
+    /** Returns the offsets of the parameters in {@link #values}. */
+    public AdapterLayout layout() {
+        return layout;
+    }
+
+    /** Returns the trained parameters, in float32. */
+    public FlatVector values() {
+        return values;
+    }
+
+    /**
+     * Returns the extras {@code NAME.a} and {@code NAME.b} of operands.py.
+     *
+     * @param names NAME for an index in the base's {@link ParameterLayout#groups}
+     * @param like has the type to compute in
+     */
+    Map<String, PtNDArray> factors(ParameterLayout base, IntFunction<String> names, PtNDArray like) {
+        long[] joins = layout.joins(base);
+        NDList arguments = new NDList(
+                values.tensor(),
+                cuts,
+                Tensors.longs(manager, joins, joins.length / 3, 3),
+                Tensors.doubles(manager, scale),
+                like);
+        Iterator<PtNDArray> joined = TorchRuntime.instance()
+                .script()
+                .withoutGradients(threads, "factors", arguments, manager)
+                .iterator();
+        Map<String, PtNDArray> factors = new LinkedHashMap<>();
+        IntStream.range(0, joins.length / 3)
+                .map(target -> (int) joins[3 * target])
+                .distinct()
+                .mapToObj(names)
+                .forEach(name -> {
+                    factors.put(name + ".a", joined.next());
+                    factors.put(name + ".b", joined.next());
+                });
+        return factors;
+    }
+
+    /** Returns the parameters that replace the base's value head. They stay float32, so no update is rounded away. */
+    List<PtNDArray> valueHead() {
+        ParameterLayout own = layout.withoutPrefix();
+        return own.valueHeadGroup() == own.groups().size()
+                ? List.of()
+                : values.views(own, manager)
+                        .subList(own.valueHeadGroup(), own.groups().size());
+    }
+
+    /**
+     * Merges the adapter into the base weights: adds the scaled products B A and overwrites the fully trained
+     * parameters.
+     */
+    void addTo(FlatVector weights) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            arguments
+                    .tensor(weights.tensor())
+                    .tensor(values.tensor())
+                    .tensor(cuts)
+                    .tensor(transposed)
+                    .tensor(wholes)
+                    .real(scale)
+                    .integer(Tensors.dtypeCode(weights.precision()));
+            TorchRuntime.instance().script().run(threads, "adapt", arguments);
+        }
+    }
+
+    /**
+     * Returns the script's arguments for the adapter's gradient: the values, the gradient, the offsets and shapes of
+     * the targets, the location of each base matrix W, and the table of fully trained parameters.
+     */
+    public NDList forGradient(FlatVector gradient, ParameterLayout base, PtNDManager owner) {
+        long[] rows = layout.places(base);
+        PtNDArray places = Tensors.longs(owner, rows, rows.length / 2, 2);
+        return new NDList(values.tensor(), gradient.tensor(), cuts, places, wholes);
+    }
+
+    /** Returns the LoRA scaling factor of the product B A. */
+    double scale() {
+        return scale;
+    }
+}

@@ -1,0 +1,116 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.pytorch.engine.PtNDManager;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.DecodingPrecision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/**
+ * The weights that policies share, which are freed when the last policy releases them. A frozen base exists once per
+ * process and device: policies, references and judges of the same files differ only in their adapters and value heads.
+ */
+final class BaseWeights {
+
+    /** Also guards the counts of users. */
+    private static final Map<Key, BaseWeights> FROZEN = new HashMap<>();
+
+    private record Key(
+            Object source, List<List<Parameter>> groups, OptionalInt gpu, Precision precision, boolean onHost) {}
+
+    private record Loaded(List<LoadedWeight> weights, List<MappedFileStamp> files) {}
+
+    private final PtNDManager manager;
+    private final Loaded loaded;
+    private final @Nullable Key key;
+    private final Map<DecodingPrecision, DecodingWeights> decoding = new EnumMap<>(DecodingPrecision.class);
+    private int users = 1;
+
+    private BaseWeights(ComputeSettings settings, @Nullable Key key, Function<PtNDManager, Loaded> load) {
+        this.manager = TorchRuntime.instance().manager(settings.device());
+        this.key = key;
+        try {
+            this.loaded = load.apply(manager);
+        } catch (RuntimeException | Error e) {
+            manager.close();
+            throw e;
+        }
+    }
+
+    /** Loads one version of a model's weights into a flat vector. */
+    static BaseWeights flat(ParameterLayout layout, ComputeSettings settings, WeightSource source) {
+        return new BaseWeights(settings, null, manager -> {
+            FlatVector flat = new FlatVector(manager, settings.threads(), settings.precision(), layout.size());
+            flat.load(source);
+            return new Loaded(
+                    flat.views(layout, manager).stream()
+                            .map(LoadedWeight::whole)
+                            .toList(),
+                    List.of());
+        });
+    }
+
+    /** Returns the frozen base of this process, and loads it on first use; see {@link FrozenLoader}. */
+    static BaseWeights frozen(
+            List<List<Parameter>> groups, ComputeSettings settings, FrozenSource source, boolean expands) {
+        Key key = new Key(
+                source.identity(), groups, settings.gpu(), settings.precision(), settings.offload() == Offload.BASE);
+        synchronized (FROZEN) {
+            BaseWeights open = FROZEN.get(key);
+            if (open != null) {
+                return open.retain();
+            }
+            BaseWeights base = new BaseWeights(settings, key, manager -> {
+                FrozenLoader loader = new FrozenLoader(source, settings, expands, manager);
+                List<LoadedWeight> weights = groups.stream().map(loader::load).toList();
+                return new Loaded(weights, loader.mappedFiles());
+            });
+            FROZEN.put(key, base);
+            return base;
+        }
+    }
+
+    List<LoadedWeight> weights() {
+        return loaded.weights();
+    }
+
+    /** Fails if a mapped file was overwritten in place. */
+    void requireUnchanged() {
+        loaded.files().forEach(MappedFileStamp::requireUnchanged);
+    }
+
+    /** Returns the decoding copy. A frozen base keeps it between sessions, since no update outdates it. */
+    synchronized DecodingWeights decoding(DecodingPrecision precision) {
+        return decoding.computeIfAbsent(precision, any -> new DecodingWeights(key != null));
+    }
+
+    BaseWeights retain() {
+        synchronized (FROZEN) {
+            users++;
+            return this;
+        }
+    }
+
+    void release() {
+        synchronized (FROZEN) {
+            if (--users == 0) {
+                FROZEN.remove(key);
+                decoding.values().forEach(DecodingWeights::free);
+                manager.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.Device;
+import ai.djl.ndarray.types.DataType;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.waggle.common.data.Precision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.common.weights.Dtype;
+import org.waggle.common.weights.FileRegion;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/**
+ * Loads frozen weights in the form that takes the least memory. Linear layers stay in NF4, or on the host as their file
+ * has them, and each use expands them. All other weights are ready to use.
+ */
+final class FrozenLoader {
+
+    private final FrozenSource source;
+    private final ComputeSettings settings;
+    private final Precision computed;
+    private final boolean offloads;
+    private final boolean mapsAnyType;
+    private final PtNDManager device;
+    private final PtNDManager host;
+    private final Map<Long, FileRegion> regions;
+    private final MappedFiles files;
+    private final PtNDArray empty;
+
+    /**
+     * @param expands whether to expand a matrix on each use only so that it can stay mapped. The general path does not,
+     *     because autograd would keep the expanded matrices of every lane.
+     * @param owner gets the tensors
+     */
+    FrozenLoader(FrozenSource source, ComputeSettings settings, boolean expands, PtNDManager owner) {
+        this.source = source;
+        this.settings = settings;
+        this.computed = TorchRuntime.instance().computed(settings.precision(), settings.device());
+        this.offloads = settings.offload() == Offload.BASE;
+        this.mapsAnyType = offloads || (expands && settings.gpu().isEmpty());
+        this.device = owner;
+        this.host = owner.newSubManager(Device.cpu());
+        this.regions = source.regions();
+        this.files = new MappedFiles(host);
+        this.empty = new FlatVector(owner, 1, computed, 0).tensor();
+    }
+
+    /** Loads one of {@link ParameterLayout#groups}. */
+    LoadedWeight load(List<Parameter> group) {
+        Map<String, PtNDArray> parts = new HashMap<>();
+        if (group.get(0).isLinear()) {
+            for (int i = 0; i < group.size(); i++) {
+                addPart("." + i, group.get(i), parts);
+            }
+        }
+        if (parts.isEmpty()) {
+            return LoadedWeight.whole(whole(group));
+        }
+        for (int i = 0; i < group.size(); i++) {
+            List<Parameter> part = group.subList(i, i + 1);
+            parts.computeIfAbsent("." + i, any -> whole(part));
+        }
+        return new LoadedWeight(empty, parts);
+    }
+
+    List<MappedFileStamp> mappedFiles() {
+        return files.stamps();
+    }
+
+    /** Adds a matrix, unless it is best held ready to use. */
+    private void addPart(String key, Parameter matrix, Map<String, PtNDArray> parts) {
+        Optional<Nf4Matrix> quantized = source.quantized(matrix);
+        if (quantized.isPresent()) {
+            addNf4(key, quantized.get(), parts);
+        } else if (mapsAnyType) {
+            exactRegion(matrix).flatMap(region -> files.view(matrix, region)).ifPresent(view -> parts.put(key, view));
+        }
+        if (offloads) {
+            parts.computeIfAbsent(key, any -> read(List.of(matrix), host, settings.precision()));
+        }
+    }
+
+    private void addNf4(String key, Nf4Matrix matrix, Map<String, PtNDArray> parts) {
+        int blocks = matrix.scales().length;
+        PtNDArray codes = Tensors.empty(host, DataType.UINT8, blocks, matrix.codes().length / blocks);
+        Tensors.bytes(codes).put(matrix.codes());
+        parts.put(key, placed(codes));
+        parts.put(key + ".scales", placed(Tensors.floats(host, matrix.scales(), blocks, 1)));
+        parts.put(key + ".size", Tensors.longs(host, new int[] {matrix.rows(), matrix.columns()}, 2));
+    }
+
+    private PtNDArray placed(PtNDArray onHost) {
+        if (offloads || settings.gpu().isEmpty()) {
+            return onHost;
+        }
+        try (onHost) {
+            return onHost.toDevice(settings.device(), true);
+        }
+    }
+
+    private PtNDArray whole(List<Parameter> group) {
+        Parameter first = group.get(0);
+        Dtype ready = computed == Precision.BFLOAT16 ? Dtype.BF16 : Dtype.F32;
+        // Products with a vector can round differently at the arbitrary alignment of a file.
+        boolean maps = settings.gpu().isEmpty() && group.size() == 1 && first.isMatrix() && !first.isValueHead();
+        return exactRegion(first)
+                .filter(region -> maps && region.dtype() == ready)
+                .flatMap(region -> files.view(first, region))
+                .orElseGet(() -> read(group, device, computed));
+    }
+
+    /** Returns a parameter's place in its file, unless the precision rounds its values. */
+    private Optional<FileRegion> exactRegion(Parameter parameter) {
+        return Optional.ofNullable(regions.get(parameter.offset()))
+                .filter(region -> settings.precision() == Precision.FLOAT32 || region.dtype() == Dtype.BF16);
+    }
+
+    private PtNDArray read(List<Parameter> group, PtNDManager owner, Precision held) {
+        Parameter first = group.get(0);
+        long size = group.stream().mapToLong(Parameter::size).sum();
+        FlatVector values = new FlatVector(owner, settings.threads(), settings.precision(), held, size);
+        values.load(source.values(first.offset(), size, settings.precision()));
+        return first.isMatrix() ? (PtNDArray) values.tensor().reshape(-1, first.columns()) : values.tensor();
+    }
+}

@@ -1,0 +1,219 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.ndarray.types.Shape;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.architecture.Weight.Role;
+import org.waggle.common.recipe.AdapterRecipe.Lora;
+import org.waggle.common.recipe.DecodingPrecision;
+import org.waggle.common.recipe.Offload;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.FrozenSource;
+import org.waggle.executor.engine.ModelShape;
+import org.waggle.executor.engine.Nf4Matrix;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.WeightSource;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+
+/** A policy's base, value head and adapter, as the scripts take them: its weights, and the extras of operands.py. */
+public final class PolicyTensors implements AutoCloseable {
+
+    private final TextShape shape;
+    private final WeightConvention convention;
+    private final ParameterLayout layout;
+    private final ComputeSettings settings;
+    private final BaseWeights base;
+    private final PtNDManager manager;
+    private final List<PtNDArray> weights = new ArrayList<>();
+    private final Map<String, PtNDArray> extras = new LinkedHashMap<>();
+    private @Nullable Adapter adapter;
+
+    private PolicyTensors(TextShape shape, WeightConvention convention, ComputeSettings settings, BaseWeights base) {
+        this.shape = shape;
+        this.convention = convention;
+        this.layout = shape.layout();
+        this.settings = settings;
+        this.base = base;
+        this.manager = TorchRuntime.instance().manager(settings.device());
+    }
+
+    /** See {@link ModelShape#open}. */
+    public static PolicyTensors flat(
+            TextShape shape, WeightConvention convention, ComputeSettings settings, WeightSource source) {
+        BaseWeights base = BaseWeights.flat(shape.layout(), settings, source);
+        return new PolicyTensors(shape, convention, settings, base)
+                .filled(false, own -> base.weights().forEach(own::add));
+    }
+
+    /** See {@link ModelShape#openFrozen}. */
+    public static PolicyTensors frozen(
+            TextShape shape,
+            WeightConvention convention,
+            ComputeSettings settings,
+            FrozenSource source,
+            boolean forLora) {
+        ParameterLayout layout = shape.layout();
+        List<List<Parameter>> body = layout.groups().subList(0, layout.valueHeadGroup());
+        List<List<Parameter>> head =
+                layout.groups().subList(body.size(), layout.groups().size());
+        BaseWeights base = BaseWeights.frozen(body, settings, source, convention.expandsMapped());
+        return new PolicyTensors(shape, convention, settings, base).filled(forLora, own -> {
+            base.weights().forEach(own::add);
+            if (!head.isEmpty()) {
+                head.stream()
+                        .map(new FrozenLoader(source, settings, false, own.manager)::load)
+                        .forEach(own::add);
+            }
+        });
+    }
+
+    /** See {@link Policy#adapted}. */
+    public PolicyTensors adapted(Lora lora, WeightSource source) {
+        return new PolicyTensors(shape, convention, settings, base.retain()).filled(true, own -> {
+            Adapter added = new Adapter(shape, lora, settings, own.manager);
+            added.values().load(source);
+            base.weights().subList(0, layout.valueHeadGroup()).forEach(own::add);
+            added.valueHead().stream().map(LoadedWeight::whole).forEach(own::add);
+            own.extras.putAll(added.factors(layout, this::name, own.computeType()));
+            own.adapter = added;
+        });
+    }
+
+    private PolicyTensors filled(boolean forLora, Consumer<PolicyTensors> fill) {
+        try {
+            extras.put("dtype", computeType());
+            extras.put("levels", nf4Levels());
+            if (forLora) {
+                extras.put("lora", Tensors.doubles(manager, 1));
+            }
+            if (settings.offload() != Offload.NONE) {
+                extras.put("offload", Tensors.doubles(manager, 1));
+            }
+            fill.accept(this);
+            return this;
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private PtNDArray nf4Levels() {
+        float[] levels = Nf4Matrix.levels();
+        float[] pairs = new float[2 * 256];
+        for (int codes = 0; codes < 256; codes++) {
+            pairs[2 * codes] = levels[codes >> 4];
+            pairs[2 * codes + 1] = levels[codes & 15];
+        }
+        return Tensors.floats(manager, pairs, 256, 2).toDevice(settings.device(), false);
+    }
+
+    private void add(LoadedWeight loaded) {
+        int group = weights.size();
+        loaded.parts().forEach((suffix, part) -> extras.put(name(group) + suffix, view(part, part.getShape())));
+        List<Integer> extents = first(group).shape();
+        Shape kernel = new Shape(extents.stream().mapToLong(Integer::longValue).toArray());
+        weights.add(view(
+                loaded.weight(), extents.size() > 2 ? kernel : loaded.weight().getShape()));
+    }
+
+    /** DJL passes a tensor by the name that it carries, so each policy needs views of its own. */
+    private PtNDArray view(PtNDArray shared, Shape extents) {
+        PtNDArray view = shared.reshape(extents);
+        view.attach(manager);
+        return view;
+    }
+
+    private Parameter first(int group) {
+        return layout.groups().get(group).get(0);
+    }
+
+    private String name(int group) {
+        return convention.key().apply(group, first(group));
+    }
+
+    private PtNDArray computeType() {
+        return new FlatVector(manager, 1, settings.precision(), 0).tensor();
+    }
+
+    /** Returns a tensor for each of {@link ParameterLayout#groups}. */
+    public List<PtNDArray> weights() {
+        return weights;
+    }
+
+    /** Returns the script's argument {@code extras}, such as NF4 scales and LoRA factors. */
+    public Map<String, PtNDArray> extras() {
+        return extras;
+    }
+
+    /** Returns the weights of a role, by their names in {@link #extras}. */
+    public Map<String, PtNDArray> matrices(Role role) {
+        Map<String, PtNDArray> matrices = new LinkedHashMap<>();
+        IntStream.range(0, weights.size())
+                .filter(group -> first(group).role() == role)
+                .forEach(group -> matrices.put(name(group), weights.get(group)));
+        return matrices;
+    }
+
+    /** Returns the LM head, tied or not. */
+    public PtNDArray lmHead() {
+        String tied = shape.tiedHead().orElse("");
+        return weights.get(IntStream.range(0, weights.size())
+                .filter(group -> first(group).role() == Role.LM_HEAD
+                        || first(group).name().equals(tied))
+                .findFirst()
+                .orElseThrow());
+    }
+
+    ParameterLayout layout() {
+        return layout;
+    }
+
+    ComputeSettings settings() {
+        return settings;
+    }
+
+    /** Returns whether these are a LoRA policy's, or those of its base. */
+    public boolean isForLora() {
+        return extras.containsKey("lora");
+    }
+
+    /** Throws a {@code RunException} if a mapped weight file has changed. */
+    public void requireUnchanged() {
+        base.requireUnchanged();
+    }
+
+    /** Returns the copies of the base's matrices for decoding, which the policies of that base share. */
+    public DecodingWeights decodingCopies(DecodingPrecision type) {
+        return base.decoding(type);
+    }
+
+    @Nullable
+    Adapter adapter() {
+        return adapter;
+    }
+
+    /** Returns an owner of tensors that are closed with these. */
+    public PtNDManager manager() {
+        return manager;
+    }
+
+    @Override
+    public void close() {
+        if (manager.isOpen()) {
+            manager.close();
+            base.release();
+        }
+    }
+}

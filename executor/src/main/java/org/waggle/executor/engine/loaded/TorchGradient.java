@@ -1,0 +1,108 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.ndarray.NDList;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.nio.FloatBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.DeviceValues;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenDerivatives;
+import org.waggle.executor.engine.TokenLoss;
+import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.runtime.Tensors;
+
+/** Accumulates the gradients of a {@link TorchPolicy}. */
+final class TorchGradient implements GradientAccumulator {
+    private final TorchPolicy policy;
+    private final GradientSum sum;
+    private final TorchPolicy.Backward backward;
+
+    /** A sum of zero. */
+    TorchGradient(TorchPolicy policy) {
+        this.policy = policy;
+        this.sum = new GradientSum(policy.settings(), policy.trained());
+        this.backward = policy.backward(sum.values(), sum.manager());
+    }
+
+    @Override
+    public Policy policy() {
+        return policy;
+    }
+
+    @Override
+    public TokenScores add(TokenBatch batch, double temperature, TokenLoss loss) {
+        try (PtNDManager scope = policy.scope()) {
+            NDList tokens = policy.tokens(batch, scope);
+            NDList settings = new NDList(policy.constants()).addAll(new NDList(policy.reals(scope, temperature)));
+            PtNDArray out = policy.scores(scope, batch);
+            NDList inputs = new NDList(tokens).addAll(policy.parameters()).addAll(settings);
+            List<PtNDArray> kept = forward(new NDList(inputs).addAll(new NDList(out)), scope);
+            kept.forEach(tensor -> tensor.setName("kept[]"));
+            TokenScores scores = TorchPolicy.scores(out);
+            PtNDArray derivatives = derivatives(scope, loss.at(scores), batch);
+            backward(new NDList(kept.toArray(PtNDArray[]::new)), tokens, derivatives, settings, scope);
+            return scores;
+        }
+    }
+
+    private List<PtNDArray> forward(NDList inputs, PtNDManager scope) {
+        return switch (policy.settings().activations()) {
+            case KEPT -> policy.withGradients("forward_pass", inputs, scope);
+            case RECOMPUTED -> policy.withoutGradients("forward_pass", inputs, scope);
+        };
+    }
+
+    private void backward(NDList kept, NDList tokens, PtNDArray derivatives, NDList settings, PtNDManager scope) {
+        NDList inputs = new NDList(kept).addAll(tokens).addAll(new NDList(derivatives));
+        inputs.addAll(policy.parameters()).addAll(backward.trained()).addAll(settings);
+        policy.withGradients(backward.method(), inputs, scope);
+    }
+
+    @Override
+    public FloatBuffer slice(long from, long to) {
+        return sum.slice(from, to);
+    }
+
+    @Override
+    public DeviceValues onDevice(long from, long to) {
+        return sum.onDevice(from, to);
+    }
+
+    @Override
+    public void reset() {
+        sum.reset();
+    }
+
+    @Override
+    public void close() {
+        sum.close();
+    }
+
+    private PtNDArray derivatives(PtNDManager scope, TokenDerivatives derivatives, TokenBatch batch) {
+        // The top-1 flags have no derivative.
+        List<float[]> rows =
+                new ArrayList<>(List.of(derivatives.logp(), derivatives.entropy(), new float[batch.scored()]));
+        rows.addAll(List.of(derivatives.values()));
+        PtNDArray tensor = policy.scores(scope, batch);
+        FloatBuffer values = Tensors.floats(tensor);
+        for (float[] row : rows) {
+            if (row.length != batch.scored()) {
+                throw new RunException(
+                        FailureKind.INTERNAL,
+                        "Invalid derivatives of the loss: %d (must be one for each of %d tokens)"
+                                .formatted(row.length, batch.scored()));
+            }
+            values.put(row);
+        }
+        while (values.hasRemaining()) {
+            values.put(0);
+        }
+        return tensor;
+    }
+}

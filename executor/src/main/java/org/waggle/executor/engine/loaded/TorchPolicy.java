@@ -1,0 +1,221 @@
+package org.waggle.executor.engine.loaded;
+
+import ai.djl.ndarray.NDList;
+import ai.djl.ndarray.types.DataType;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import java.nio.FloatBuffer;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.data.TrainingSequence;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.engine.ComputeSettings;
+import org.waggle.executor.engine.FlatVector;
+import org.waggle.executor.engine.GradientAccumulator;
+import org.waggle.executor.engine.ParameterLayout;
+import org.waggle.executor.engine.Policy;
+import org.waggle.executor.engine.SequenceCost;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.TokenBatch;
+import org.waggle.executor.engine.TokenScores;
+import org.waggle.executor.engine.runtime.Tensors;
+import org.waggle.executor.engine.runtime.TorchArguments;
+import org.waggle.executor.engine.runtime.TorchRuntime;
+import org.waggle.executor.engine.runtime.TorchScript;
+
+/** A policy that holds its tensors, and scores and trains through a script. */
+public abstract class TorchPolicy implements Policy {
+    private final ComputeSettings settings;
+    private final PolicyTensors tensors;
+
+    /**
+     * How a backward pass is called.
+     *
+     * @param method the script's method
+     * @param trained its arguments between {@link #parameters} and {@link #constants}, which receive the gradient
+     */
+    public record Backward(String method, NDList trained) {}
+
+    protected TorchPolicy(PolicyTensors tensors) {
+        this.tensors = tensors;
+        this.settings = tensors.settings();
+    }
+
+    /** Creates a policy that owns the tensors, which are closed if that fails. */
+    protected static <P extends TorchPolicy> P open(PolicyTensors tensors, Function<PolicyTensors, P> create) {
+        try {
+            return create.apply(tensors);
+        } catch (RuntimeException e) {
+            tensors.close();
+            throw e;
+        }
+    }
+
+    /** Returns the script that scores and trains this policy. */
+    protected abstract TorchScript script();
+
+    /** Validates a batch, and returns the script's arguments for it. */
+    protected abstract NDList tokens(TokenBatch batch, PtNDManager scope);
+
+    /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
+    protected abstract NDList parameters();
+
+    /** Returns the model's other arguments, named in the same way. */
+    protected abstract NDList constants();
+
+    /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */
+    protected abstract TorchArguments model(TorchArguments arguments);
+
+    /** Returns the script's argument {@code reals}. */
+    protected abstract PtNDArray reals(PtNDManager scope, double temperature);
+
+    /** Prepares backward passes that add to a gradient of {@link #trained} values. */
+    protected abstract Backward backward(FlatVector gradient, PtNDManager owner);
+
+    @Override
+    public abstract TextShape shape();
+
+    @Override
+    public ParameterLayout layout() {
+        return tensors.layout();
+    }
+
+    @Override
+    public TokenScores score(TokenBatch batch, double temperature) {
+        tensors.requireUnchanged();
+        try (PtNDManager scope = scope();
+                TorchArguments arguments = new TorchArguments()) {
+            PtNDArray out = scores(scope, batch);
+            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
+            model(arguments).tensor(reals(scope, temperature)).tensor(out);
+            run("score", arguments);
+            return scores(out);
+        }
+    }
+
+    @Override
+    public float[] headGradientNorms(TokenBatch batch, int[] lengths, double temperature) {
+        try (PtNDManager scope = scope();
+                TorchArguments arguments = new TorchArguments()) {
+            PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, lengths.length);
+            tokens(batch, scope).forEach(tensor -> arguments.tensor((PtNDArray) tensor));
+            model(arguments)
+                    .tensor(reals(scope, temperature))
+                    .tensor(Tensors.longs(scope, lengths, lengths.length))
+                    .tensor(out);
+            run("head_gradient_norms", arguments);
+            float[] norms = new float[lengths.length];
+            Tensors.floats(out).get(norms);
+            return norms;
+        }
+    }
+
+    @Override
+    public GradientAccumulator accumulator() {
+        tensors.requireUnchanged();
+        return new TorchGradient(this);
+    }
+
+    @Override
+    public SequenceCost cost(TrainingSequence sequence) {
+        return SequenceCost.of(sequence, shape(), settings);
+    }
+
+    @Override
+    public void close() {
+        tensors.close();
+    }
+
+    /** Returns the tensors, which are closed with this policy. */
+    public PolicyTensors tensors() {
+        return tensors;
+    }
+
+    protected double adapterScale() {
+        Adapter adapter = adapter();
+        return adapter == null ? 0 : adapter.scale();
+    }
+
+    protected static NDList packed(PtNDManager scope, int[] plan, int[] sizes, int[] selection) {
+        return new NDList(
+                Tensors.longs(scope, plan, plan.length),
+                Tensors.longs(scope, sizes, sizes.length),
+                Tensors.longs(scope, selection, 2, selection.length / 2));
+    }
+
+    /** Returns the settings that this policy was opened with. */
+    public ComputeSettings settings() {
+        return settings;
+    }
+
+    /** Returns the adapter that is trained; null in full fine-tuning. */
+    protected @Nullable Adapter adapter() {
+        return tensors.adapter();
+    }
+
+    /** Returns a new tensor manager on the policy's device. */
+    public PtNDManager scope() {
+        return TorchRuntime.instance().manager(settings.device());
+    }
+
+    /** Returns the number of trainable parameters. */
+    long trained() {
+        Adapter adapter = adapter();
+        return adapter == null ? layout().size() : adapter.layout().size();
+    }
+
+    void run(String method, TorchArguments arguments) {
+        script().run(settings.threads(), method, arguments);
+    }
+
+    List<PtNDArray> withGradients(String method, NDList inputs, PtNDManager scope) {
+        return script().withGradients(settings.threads(), method, inputs, scope);
+    }
+
+    List<PtNDArray> withoutGradients(String method, NDList inputs, PtNDManager scope) {
+        return script().withoutGradients(settings.threads(), method, inputs, scope);
+    }
+
+    /**
+     * Refuses tokens that the model has no embedding for.
+     *
+     * @throws RunException if there is one; a tokenizer may have more ids than the model
+     */
+    public void requireKnown(LongStream ids) {
+        ids.filter(id -> id < 0 || id >= shape().vocabulary()).findFirst().ifPresent(id -> {
+            throw RunException.input(
+                    "Invalid token: %d (must be in [0, %d), the model's vocabulary; check that the"
+                            + " tokenizer matches the model)",
+                    id, shape().vocabulary());
+        });
+    }
+
+    /**
+     * Allocates a batch's log-probabilities, entropies, top-1 flags, values and any hidden states, [3 + values +
+     * hidden, N].
+     */
+    PtNDArray scores(PtNDManager scope, TokenBatch batch) {
+        int hidden = batch.returnsHiddenStates() ? shape().hidden() : 0;
+        return Tensors.empty(scope, DataType.FLOAT32, 3 + shape().values() + hidden, batch.scored());
+    }
+
+    static TokenScores scores(PtNDArray out) {
+        int scored = (int) out.getShape().get(1);
+        float[] logp = new float[scored];
+        float[] entropy = new float[scored];
+        float[] top1 = new float[scored];
+        float[][] values = new float[(int) out.getShape().get(0) - 3][scored];
+        FloatBuffer all = Tensors.floats(out).get(logp).get(entropy).get(top1);
+        for (float[] value : values) {
+            all.get(value);
+        }
+        return new TokenScores(logp, entropy, values, new float[0][], top1);
+    }
+
+    /** Returns the tensor on the policy's device. */
+    public PtNDArray onDevice(PtNDArray tensor) {
+        return tensor.toDevice(settings.device(), false);
+    }
+}

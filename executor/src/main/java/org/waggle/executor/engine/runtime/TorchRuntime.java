@@ -1,0 +1,221 @@
+package org.waggle.executor.engine.runtime;
+
+import ai.djl.Device;
+import ai.djl.engine.Engine;
+import ai.djl.engine.EngineException;
+import ai.djl.pytorch.engine.PtEngine;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.util.Platform;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.architecture.Script;
+import org.waggle.common.data.Precision;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.natives.CudaDriver;
+import org.waggle.executor.natives.Offline;
+import org.waggle.executor.natives.ProcessEnd;
+
+/** Loads libtorch and compiles scripts, once for each JVM. */
+public final class TorchRuntime {
+    /** The variable that lists extra libraries for DJL to load after libtorch. */
+    private static final String EXTENSION = "PYTORCH_EXTRA_LIBRARY_PATH";
+
+    private static final String ONE_DNN = "onednn";
+    private static final String RECORDING = "recording";
+
+    /** Lists the CPU features on Linux. */
+    private static final Path PROCESSORS = Path.of("/proc/cpuinfo");
+
+    private static @Nullable TorchRuntime loaded;
+
+    private final PtNDManager owner;
+    private final Set<String> absent;
+    private final TorchScript script;
+    private final Map<Map.Entry<TorchArchive.Api, Script>, TorchScript> architectures = new ConcurrentHashMap<>();
+    private final boolean records;
+    private final boolean multipliesBfloat16;
+    private final boolean packsFloat16;
+    private final boolean hasAmx = hasAmx();
+
+    private TorchRuntime(PtNDManager owner, Set<String> absent) {
+        this.owner = owner;
+        this.absent = absent;
+        this.script = new TorchScript(TorchScript.load(owner, TorchArchive.script(absent)));
+        this.records = !absent.contains(RECORDING);
+        this.multipliesBfloat16 =
+                !absent.contains(ONE_DNN) && succeeds("multiplies", Tensors.dtypeCode(Precision.BFLOAT16));
+        this.packsFloat16 = succeeds("packs_float16", 16);
+    }
+
+    /**
+     * The runtime of this JVM; the first call loads the native libraries and the script.
+     *
+     * @throws RunException if there are no native libraries for this platform
+     */
+    public static synchronized TorchRuntime instance() {
+        if (loaded == null) {
+            loaded = load();
+        }
+        return loaded;
+    }
+
+    /** Returns the engine's own script, api.py. */
+    public TorchScript script() {
+        return script;
+    }
+
+    /**
+     * Returns an API for an architecture, which is compiled on first use.
+     *
+     * @throws RunException if the architecture's script does not compile
+     */
+    public TorchScript script(TorchArchive.Api api, Script architecture) {
+        return architectures.computeIfAbsent(Map.entry(api, architecture), any -> compile(api, architecture));
+    }
+
+    private TorchScript compile(TorchArchive.Api api, Script architecture) {
+        try {
+            return new TorchScript(TorchScript.load(owner, TorchArchive.script(api, architecture, absent)));
+        } catch (EngineException | RunException e) {
+            if (e instanceof RunException failure && failure.kind() == FailureKind.RESOURCE) {
+                throw failure;
+            }
+            String reason = String.valueOf(e.getMessage())
+                    .replace("code/__torch__/", "")
+                    .replace(api.imported() + ".py", architecture.name());
+            throw RunException.input("Cannot compile %s: %s", architecture.name(), reason);
+        }
+    }
+
+    /** Returns whether this libtorch and CPU can multiply float32 activations by float16 weights. */
+    public boolean packsFloat16() {
+        return packsFloat16;
+    }
+
+    /** Whether this libtorch has the extension that records CUDA graphs. */
+    public boolean records() {
+        return records;
+    }
+
+    /**
+     * Returns the dtype in which values of a precision are stored and computed. It falls back to float32 if the CPU has
+     * no bfloat16 instructions or libtorch lacks oneDNN, because scalar bfloat16 multiplication is seven times slower.
+     */
+    public Precision computed(Precision precision, Device device) {
+        return device.isGpu() || precision == Precision.FLOAT32 || multipliesBfloat16 ? precision : Precision.FLOAT32;
+    }
+
+    /**
+     * Returns whether the CPU's forward pass computes queries, keys and values in float32 while other matrix
+     * multiplications use bfloat16 (decision 0031). With AMX, Intel's matrix instructions, log-probabilities are
+     * accurate enough without this, and it would cost more.
+     */
+    public boolean widensHeads() {
+        return !hasAmx;
+    }
+
+    private static boolean hasAmx() {
+        try {
+            return Files.exists(PROCESSORS) && Files.readString(PROCESSORS).contains("amx_bf16");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Probes for CPU support: oneDNN and FBGEMM fail to pack a dtype that the CPU has no instructions for. */
+    private boolean succeeds(String method, int argument) {
+        try (TorchArguments arguments = new TorchArguments()) {
+            script.run(1, method, arguments.integer(argument));
+            return true;
+        } catch (RunException e) {
+            if (e.kind() != FailureKind.INTERNAL) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns a new tensor manager; closing it frees every tensor made with it. */
+    public PtNDManager manager(Device device) {
+        return (PtNDManager) Engine.getEngine(PtEngine.ENGINE_NAME).newBaseManager(device);
+    }
+
+    /** Locates libtorch on this machine. */
+    static LibtorchSource source() {
+        Offline.ensure();
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        Platform platform = Platform.fromSystem("pytorch");
+        return LibtorchSource.on(new LibtorchSource.Machine(
+                variables(),
+                context == null ? TorchRuntime.class.getClassLoader() : context,
+                platform.getClassifier(),
+                platform.getFlavor(),
+                CudaDriver.isPresent()));
+    }
+
+    /** Returns the environment variables as DJL reads them, with system properties as fallbacks. */
+    private static Map<String, String> variables() {
+        Map<String, String> variables = new HashMap<>();
+        System.getProperties().stringPropertyNames().forEach(name -> variables.put(name, System.getProperty(name)));
+        variables.putAll(System.getenv());
+        return variables;
+    }
+
+    private static TorchRuntime load() {
+        LibtorchSource source = source();
+        // Otherwise, given a folder, DJL would guess a flavor that it has no binding for, and take the
+        // version from any jar on the class path.
+        System.setProperty(LibtorchSource.FLAVOR, source.flavor());
+        System.setProperty(LibtorchSource.VERSION, source.version());
+        try {
+            PtNDManager forever =
+                    (PtNDManager) Engine.getEngine(PtEngine.ENGINE_NAME).newBaseManager(Device.cpu());
+            ProcessEnd.withoutCleanUp();
+            TorchScript.configure(1);
+            return withAllOperators(forever);
+        } catch (EngineException | LinkageError e) {
+            throw new RunException(FailureKind.RESOURCE, missing(source, e), e);
+        }
+    }
+
+    /** Creates the runtime with every optional script file whose operators this libtorch supports. */
+    private static TorchRuntime withAllOperators(PtNDManager owner) {
+        if (variables().containsKey(EXTENSION)) {
+            try {
+                return new TorchRuntime(owner, Set.of());
+            } catch (EngineException e) {
+                LoggerFactory.getLogger(TorchRuntime.class)
+                        .warn(
+                                "CUDA graphs are disabled: {} lacks this version's operators (rebuild the extension;"
+                                        + " see docs/deploy/gpu.md)",
+                                EXTENSION);
+            }
+        }
+        try {
+            return new TorchRuntime(owner, Set.of(RECORDING));
+        } catch (EngineException e) {
+            return new TorchRuntime(owner, Set.of(RECORDING, ONE_DNN));
+        }
+    }
+
+    private static String missing(LibtorchSource source, Throwable cause) {
+        return "Cannot load libtorch %s (%s) from %s: %s (DJL unpacks into DJL_CACHE_DIR, which must be writable; else %s)"
+                .formatted(
+                        source.version(),
+                        source.flavor(),
+                        source.place(),
+                        OneLine.ofRoot(cause),
+                        LibtorchSource.remedy(
+                                source.version(), Platform.fromSystem("pytorch").getClassifier()));
+    }
+}

@@ -1,0 +1,156 @@
+package org.waggle.executor.engine.runtime;
+
+import ai.djl.engine.EngineException;
+import ai.djl.ndarray.NDArray;
+import ai.djl.ndarray.NDList;
+import ai.djl.pytorch.engine.PtNDArray;
+import ai.djl.pytorch.engine.PtNDManager;
+import ai.djl.pytorch.engine.PtSymbolBlock;
+import ai.djl.pytorch.jni.IValue;
+import ai.djl.pytorch.jni.IValueUtils;
+import ai.djl.pytorch.jni.JniUtils;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.OneLine;
+import org.waggle.common.failure.RunException;
+import org.waggle.executor.natives.CudaErrors;
+
+/**
+ * A compiled script, through which all computation in libtorch goes.
+ *
+ * <p>The graph optimizer, the gradient mode and the thread count are thread-local in libtorch, and affect rounding. So
+ * every call sets them on the one of the {@link EngineThreads} that runs it.
+ */
+public final class TorchScript {
+    private static final String METHOD = "module_method:";
+    private static final EngineThreads THREADS = new EngineThreads();
+
+    private final PtSymbolBlock script;
+
+    public TorchScript(PtSymbolBlock script) {
+        this.script = script;
+    }
+
+    /** Calls a method of the script and discards the result. */
+    public void run(int threads, String method, TorchArguments arguments) {
+        value(threads, method, arguments).close();
+    }
+
+    /** Calls a method of the script without gradients; the caller closes what it returns. */
+    public IValue value(int threads, String method, TorchArguments arguments) {
+        return guarded(method, () -> {
+            configure(threads);
+            return IValueUtils.runMethod(script, method, arguments.values());
+        });
+    }
+
+    /** Calls a method of the script without gradients; the returned tensors belong to the manager. */
+    public List<PtNDArray> tensors(int threads, String method, TorchArguments arguments, PtNDManager manager) {
+        try (IValue result = value(threads, method, arguments)) {
+            return result.isTensor() ? List.of(result.toTensor(manager)) : List.of(result.toTensorArray(manager));
+        }
+    }
+
+    /**
+     * Calls a method of the script with gradients recorded.
+     *
+     * @param inputs tensors in the order of the method's parameters; those with the same name ending in {@code []} go
+     *     in as one list, and those named {@code argument.key} as one dictionary
+     * @return tensors that belong to the manager; the graph lives as long as they do
+     */
+    public List<PtNDArray> withGradients(int threads, String method, NDList inputs, PtNDManager manager) {
+        return named(threads, method, inputs, manager, true);
+    }
+
+    /** As {@link #withGradients}, without recording them. */
+    public List<PtNDArray> withoutGradients(int threads, String method, NDList inputs, PtNDManager manager) {
+        return named(threads, method, inputs, manager, false);
+    }
+
+    /** Calls a script method that only creates a tensor view, on the caller's own thread. */
+    public PtNDArray view(String method, TorchArguments arguments, PtNDManager manager) {
+        JniUtils.setGraphExecutorOptimize(false);
+        try (IValue result = IValueUtils.runMethod(script, method, arguments.values())) {
+            return result.toTensor(manager);
+        }
+    }
+
+    private List<PtNDArray> named(int threads, String method, NDList inputs, PtNDManager manager, boolean gradients) {
+        try (NDArray marker = manager.create(0f)) {
+            marker.setName(METHOD + method);
+            NDList named = new NDList(inputs.size() + 1);
+            named.add(marker);
+            named.addAll(inputs);
+            return guarded(method, () -> {
+                configure(threads);
+                JniUtils.setGradMode(gradients);
+                return IValueUtils.forward(script, named, true).stream()
+                        .map(PtNDArray.class::cast)
+                        .toList();
+            });
+        }
+    }
+
+    static void configure(int threads) {
+        JniUtils.setGraphExecutorOptimize(false);
+        JniUtils.setNumThreads(threads);
+    }
+
+    private static <T> T guarded(String method, Supplier<T> call) {
+        try {
+            return THREADS.run(call);
+        } catch (EngineException e) {
+            String reason = CudaErrors.reason(e);
+            Optional<String> fix = CudaErrors.remedy(reason);
+            if (fix.isPresent()) {
+                throw new RunException(
+                        FailureKind.RESOURCE, "Cannot use the GPU: %s (%s)".formatted(reason, fix.get()), e);
+            }
+            String message = String.valueOf(e.getMessage());
+            String remedy = message.contains("CUDA out of memory")
+                    ? "lower engine.slots or engine.micro-batch-tokens; waggle check prints the memory plan, and"
+                            + " nvidia-smi shows the memory use of other processes"
+                    : message.contains("allocate memory") || message.contains("out of memory")
+                            ? "lower engine.slots or engine.micro-batch-tokens, or add off-heap memory"
+                            : "";
+            throw remedy.isEmpty()
+                    ? new RunException(FailureKind.INTERNAL, "Cannot compute %s: %s".formatted(method, message), e)
+                    : new RunException(
+                            FailureKind.RESOURCE,
+                            "Cannot compute %s: libtorch is out of memory (%s): %s"
+                                    .formatted(method, remedy, OneLine.of(message)),
+                            e);
+        }
+    }
+
+    /** Compiles sources, given by file name, into a module that belongs to the owner. */
+    public static PtSymbolBlock load(PtNDManager owner, Map<String, String> script) {
+        Path archive = TorchArchive.packed(script);
+        try {
+            return JniUtils.loadModule(owner, archive, true, new String[0], new String[0], false);
+        } finally {
+            delete(archive);
+        }
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Names tensors so that DJL passes them as one dictionary. */
+    public static NDList dictionary(String argument, Map<String, PtNDArray> tensors) {
+        tensors.forEach((key, tensor) -> tensor.setName(argument + "." + key));
+        return new NDList(tensors.values().toArray(PtNDArray[]::new));
+    }
+}

@@ -1,0 +1,97 @@
+package org.waggle.executor.engine.tuned;
+
+import org.waggle.common.data.Precision;
+import org.waggle.executor.engine.ActivationMemory;
+import org.waggle.executor.engine.Activations;
+import org.waggle.executor.engine.GpuMemory;
+
+/**
+ * Estimates the bytes that a gradient pass needs besides weights and accumulated gradient. It mirrors {@code Saved} in
+ * training.py: each term is a tensor with one row per token. The copies of a shared prompt's keys and values, one per
+ * completion, are not counted.
+ */
+record DecoderActivationMemory(DecoderShape shape, Precision precision) implements ActivationMemory {
+    private static final long FLOAT = Float.BYTES;
+
+    /** Maximum attention scores saved per query, in head sizes. Beyond that, fused attention is used and saves none. */
+    private static final long SCORES = 4;
+
+    /** The number of layers at each end of the model that always compute in float32. */
+    private static final int OUTER = 2;
+
+    @Override
+    public long layers(Activations activations, long tokens) {
+        return tokens
+                * switch (activations) {
+                    case KEPT -> outer() * layer(FLOAT) + (shape.layers() - outer()) * layer(precision.bytes());
+                    case RECOMPUTED -> (shape.layers() + 1) * stream() + layer(FLOAT);
+                };
+    }
+
+    @Override
+    public long widened() {
+        return precision == Precision.FLOAT32 ? 0 : matricesOfLayer() * FLOAT;
+    }
+
+    @Override
+    public long head(long tokens) {
+        return tokens * shape.vocabulary() * precision.bytes();
+    }
+
+    /** Returns the sizes on a GPU, where attention saves only its input and output. */
+    GpuMemory.Layers onGpu() {
+        long qkv = FLOAT * (queries() + 2 * keys());
+        long saved = 2 * stream() + qkv + FLOAT * (queries() + headNorms()) + feed() * precision.bytes();
+        // Norms and RoPE; then gate, up, SiLU and their product.
+        long inference = 3 * stream() + 4 * qkv + 2 * feed() * precision.bytes();
+        // A layer is recomputed, maybe in float32, before the previous one is released.
+        long working = 2 * saved + inference + 2 * qkv + feed() * precision.bytes();
+        return new GpuMemory.Layers(
+                shape.layers(), shape.layers() * saved, working, inference, widened(), shape.heads(), keys(), false);
+    }
+
+    /** Returns the bytes that a layer saves per token, given the element size of its matrix multiplications. */
+    private long layer(long size) {
+        return 2 * stream() + headNorms() * size + attention() * FLOAT + feed() * precision.bytes();
+    }
+
+    /** Returns the bytes per token of the residual stream, which is saved before and after attention. */
+    private long stream() {
+        return shape.hidden() * FLOAT;
+    }
+
+    /** Returns the query, key and value elements saved per token before QK normalization, if the model has it. */
+    private long headNorms() {
+        return shape.optional().contains(OptionalParameter.QUERY_NORM) ? queries() + 2 * keys() : 0;
+    }
+
+    /**
+     * Returns the elements that attention saves per token: queries, keys and values, their copies for the matrix
+     * multiplications, the output, and at most {@value #SCORES} scores per query element.
+     */
+    private long attention() {
+        return 2 * (queries() + 2 * keys()) + queries() + SCORES * queries();
+    }
+
+    /** Returns the output elements per token of the MLP's gate and up projections. */
+    private long feed() {
+        return 2L * shape.intermediate();
+    }
+
+    private long queries() {
+        return (long) shape.heads() * shape.headSize();
+    }
+
+    private long keys() {
+        return (long) shape.keyValueHeads() * shape.headSize();
+    }
+
+    private int outer() {
+        return Math.min(2 * OUTER, shape.layers());
+    }
+
+    private long matricesOfLayer() {
+        long attention = 2L * shape.hidden() * (queries() + keys());
+        return attention + 3L * shape.hidden() * shape.intermediate();
+    }
+}

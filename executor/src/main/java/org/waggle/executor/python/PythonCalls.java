@@ -1,0 +1,185 @@
+package org.waggle.executor.python;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+
+/** Sends requests to a worker process that starts on first use and stays alive between steps. */
+public final class PythonCalls {
+    private static final Map<Key, PythonCalls> ALL = new ConcurrentHashMap<>();
+
+    /** Executors are not notified when a run ends: a new run stops the workers of others that were idle this long. */
+    private static final Duration ABANDONED = Duration.ofMinutes(5);
+
+    private volatile @Nullable PythonProcess process;
+    private final Map<String, Boolean> asyncFunctions = new ConcurrentHashMap<>();
+    private final Map<String, Pool> pools = new ConcurrentHashMap<>();
+    private final Object turn = new Object();
+    private final ReadWriteLock episodes = new ReentrantReadWriteLock(true);
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private volatile long lastUsedNanos = System.nanoTime();
+
+    /** A driver can outlive its Spark session, whose added files a worker keeps looking for. */
+    private record Key(String run, Object code, Optional<Path> sparkFiles) {}
+
+    /** Further workers of the same code, which stop with this one. */
+    public interface Pool {
+        /** Returns whether an episode is open, so that idle workers are still needed. */
+        boolean hasEpisodes();
+
+        /** Stops the further workers. */
+        void stop();
+    }
+
+    /** A worker that its owner must {@link #stop}. */
+    public PythonCalls() {}
+
+    /** Returns this JVM's worker for some code; one with an empty {@code run} lives as long as the JVM. */
+    public static PythonCalls of(String run, Object code) {
+        Key key = new Key(run, code, PythonProcess.sparkFiles());
+        if (!ALL.containsKey(key)) {
+            stopIf((other, calls) -> !other.run.isEmpty() && !other.run.equals(run) && calls.isAbandoned());
+        }
+        return ALL.computeIfAbsent(key, any -> new PythonCalls());
+    }
+
+    static void stopAll(String run) {
+        stopIf((key, calls) -> key.run.equals(run));
+    }
+
+    private static void stopIf(BiPredicate<Key, PythonCalls> isOver) {
+        ALL.forEach((key, calls) -> {
+            if (isOver.test(key, calls) && ALL.remove(key, calls)) {
+                calls.stop();
+            }
+        });
+    }
+
+    private boolean isAbandoned() {
+        return inFlight.get() == 0
+                && System.nanoTime() - lastUsedNanos > ABANDONED.toNanos()
+                && pools.values().stream().noneMatch(Pool::hasEpisodes);
+    }
+
+    /** Returns the memory that the worker has allocated; 0 if it is not running, or the system does not tell. */
+    public long residentBytes() {
+        PythonProcess current = process;
+        return current == null ? 0 : current.residentBytes();
+    }
+
+    /** Stops the worker, and those of its pools. */
+    public void stop() {
+        pools.values().forEach(Pool::stop);
+        Optional.ofNullable(process).ifPresent(PythonProcess::stop);
+    }
+
+    /** Returns the pool of a key, and creates it on first use. */
+    public <P extends Pool> P pool(String key, Class<P> type, Supplier<P> create) {
+        return type.cast(pools.computeIfAbsent(key, any -> create.get()));
+    }
+
+    /**
+     * Returns the response to a request; the time limit starts when earlier calls have ended. A process that does not
+     * respond in time is killed.
+     *
+     * @param function names the callee in messages
+     * @param start starts a process if none is running
+     */
+    public String call(String function, Supplier<PythonProcess> start, String request, int timeoutSeconds) {
+        synchronized (turn) {
+            try {
+                return callConcurrently(function, start, request, timeoutSeconds);
+            } finally {
+                // The abandoned call would block all later ones.
+                if (Thread.currentThread().isInterrupted()) {
+                    Optional.ofNullable(process).ifPresent(current -> current.end(new InterruptedException()));
+                }
+            }
+        }
+    }
+
+    /** Returns whether a function is a coroutine function; it is inspected once. */
+    public boolean isAsync(String function, BooleanSupplier inspect) {
+        return asyncFunctions.computeIfAbsent(function, any -> inspect.getAsBoolean());
+    }
+
+    /** As {@link #call}, for a request that the worker serves alongside others. */
+    public String callConcurrently(String function, Supplier<PythonProcess> start, String request, int timeoutSeconds) {
+        return shared(start, current -> {
+            try {
+                return response(function, current, request, timeoutSeconds);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new RunException(FailureKind.INTERNAL, "Cannot call %s: interrupted".formatted(function), e);
+            }
+        });
+    }
+
+    private static String response(String function, PythonProcess current, String request, int timeoutSeconds)
+            throws InterruptedException {
+        try {
+            return current.send(request).get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            current.end(e);
+            throw RunException.input(
+                    "Cannot call %s: it took longer than %d s (timeout-seconds)%s",
+                    function, timeoutSeconds, current.lastErrors());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw RunException.input("Cannot call %s: a concurrent call exceeded timeout-seconds", function);
+            }
+            // Read before the kill, which closes the stream.
+            String errors = current.lastErrors();
+            String cause = errors.isEmpty() ? current.exitCode() : errors;
+            current.end(e);
+            throw RunException.input("Cannot call %s: its process ended%s", function, cause);
+        }
+    }
+
+    /** Runs requests alongside others that are not exclusive. */
+    public <R> R shared(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        return holding(episodes.readLock(), start, requests);
+    }
+
+    /** Runs requests while the worker has no others. */
+    public <R> R exclusive(Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        return holding(episodes.writeLock(), start, requests);
+    }
+
+    private <R> R holding(Lock lock, Supplier<PythonProcess> start, Function<PythonProcess, R> requests) {
+        inFlight.incrementAndGet();
+        lock.lock();
+        try {
+            return requests.apply(running(start));
+        } finally {
+            lock.unlock();
+            lastUsedNanos = System.nanoTime();
+            inFlight.decrementAndGet();
+        }
+    }
+
+    private synchronized PythonProcess running(Supplier<PythonProcess> start) {
+        PythonProcess current = process;
+        if (current == null || !current.isAlive()) {
+            current = start.get();
+            process = current;
+        }
+        return current;
+    }
+}

@@ -1,0 +1,18 @@
+package org.waggle.executor.python;
+
+import java.util.List;
+
+/** A component whose Python code a run stores and sends to the executors. */
+public interface PythonComponent {
+    /** Returns the code's file as the recipe names it. */
+    String file();
+
+    /** Returns the Python interpreter; empty for the default. */
+    String executable();
+
+    /** Returns the names of the functions and classes that it uses from the code; at least one. */
+    List<String> entryPoints();
+
+    /** Returns the time limit of one call, in seconds. */
+    int timeoutSeconds();
+}

@@ -1,0 +1,119 @@
+package org.waggle.executor.python;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.waggle.common.storage.FileBundle;
+
+/**
+ * Finds the data files of Python code without running it: those that a string literal names by a relative path, beside
+ * the source or in the working folder. It misses names that are computed at run time, unless their folder is named.
+ */
+final class PythonData {
+    private static final Logger LOG = LoggerFactory.getLogger(PythonData.class);
+
+    /** A path up to any placeholder. Hidden files such as .env are left out, because they tend to hold secrets. */
+    private static final Pattern LITERAL =
+            Pattern.compile("(?U)(?<=[\"']|}/)((?:\\.\\.?/){0,9}\\w[\\w .+/-]{0,255}?)(?=[\"']|/[\\w.-]*+[{*%])");
+
+    /** A pattern without a folder, such as *.txt. Group 1 or 2 makes it recursive. */
+    private static final Pattern GLOB =
+            Pattern.compile("(?U)(rglob\\()?(?:[\"']|[\"'}.]/)(\\*\\*/)?([\\w-]*+\\*[\\w*-]*+\\.[\\w.]++)(?=[\"'])");
+
+    /** A listing of the source's own folder. */
+    private static final Pattern LISTING =
+            Pattern.compile("__file__[^\"'\\n]{0,40}\\.iterdir\\(|(?:listdir|scandir)\\([\\w.(]{0,40}__file__");
+
+    private static final int MAX_GLOB_DEPTH = 4;
+
+    private final Path workingFolder;
+    private final List<Path> sources = new ArrayList<>();
+    private final Set<Path> named = new TreeSet<>();
+
+    PythonData(Path workingFolder) {
+        this.workingFolder = workingFolder;
+    }
+
+    void addSource(Path source) throws IOException {
+        sources.add(source);
+        scan(
+                new String(Files.readAllBytes(source), StandardCharsets.UTF_8),
+                Objects.requireNonNull(source.getParent()));
+    }
+
+    /** Notes the paths in the text of code that lies in a folder. */
+    void scan(String code, Path folder) {
+        // Unlike Path, File accepts a name that the system's charset cannot encode.
+        LITERAL.matcher(code)
+                .results()
+                .flatMap(literal ->
+                        Stream.of(folder, workingFolder).map(base -> new File(base.toFile(), literal.group(1))))
+                .filter(File::exists)
+                .forEach(file -> named.add(file.toPath().normalize()));
+        GLOB.matcher(code).results().forEach(glob -> {
+            int depth = glob.group(1) == null && glob.group(2) == null ? 1 : MAX_GLOB_DEPTH;
+            Stream.of(folder, workingFolder).distinct().forEach(base -> addMatches(base, glob.group(3), depth));
+        });
+        if (LISTING.matcher(code).find()) {
+            addMatches(folder, "*", 1);
+        }
+    }
+
+    private void addMatches(Path folder, String glob, int depth) {
+        Pattern name = Pattern.compile(glob.replace(".", "\\.").replace("*", ".*"));
+        // The bundle has no room for the last of these, and says so.
+        visibleFiles(folder.toFile(), depth)
+                .filter(file -> name.matcher(file.getName()).matches())
+                .limit(FileBundle.MAX_FILES + 1L)
+                .forEach(file -> named.add(file.toPath()));
+    }
+
+    private static Stream<File> visibleFiles(File entry, int depth) {
+        if (entry.isFile()) {
+            return Stream.of(entry);
+        }
+        return Stream.ofNullable(depth > 0 ? entry.listFiles(child -> !child.isHidden()) : null)
+                .flatMap(Stream::of)
+                .sorted()
+                .flatMap(child -> visibleFiles(child, depth - 1));
+    }
+
+    /** Returns the sources and as many data files as fit, single files before folders and the smallest first. */
+    FileBundle bundle(String key, Path origin) {
+        Set<Path> files = new TreeSet<>(sources);
+        Comparator<Path> order = Comparator.comparingLong(
+                path -> Files.isDirectory(path) ? Long.MAX_VALUE : path.toFile().length());
+        for (Path path :
+                Stream.concat(Stream.of(origin), named.stream().sorted(order)).toList()) {
+            Set<Path> more = new TreeSet<>(files);
+            Optional<List<Path>> small = FileBundle.smallFiles(path);
+            small.orElse(List.of()).stream()
+                    .filter(file -> !("/" + path.relativize(file)).contains("/."))
+                    .forEach(more::add);
+            if (small.isPresent() && FileBundle.fits(more)) {
+                files = more;
+            } else if (named.contains(path)) {
+                LOG.info("Not sending {}, which {} names: it is too large or unreadable", path, key);
+            }
+        }
+        List<Path> links = named.stream()
+                .filter(path -> path.startsWith(workingFolder) && !path.equals(workingFolder))
+                .map(path ->
+                        workingFolder.resolve(workingFolder.relativize(path).getName(0)))
+                .toList();
+        return new FileBundle(key, origin, sources, List.copyOf(files), links);
+    }
+}

@@ -1,0 +1,258 @@
+package org.waggle.executor.python;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.waggle.common.failure.FailureKind;
+import org.waggle.common.failure.RunException;
+import org.waggle.common.storage.Json;
+import org.waggle.executor.guard.Background;
+import org.waggle.executor.model.ModelHost;
+
+/** A running {@code worker.py}. Each request or response is one line: a request id, a space and JSON. */
+public final class PythonProcess {
+    private static final Optional<ModelHost> HOST = ModelHost.provided();
+    private static final int KEPT_LINES = 3;
+    private static final int KEPT_CHARACTERS = 300;
+    private static final Pattern ANONYMOUS_MEMORY = Pattern.compile("RssAnon:\\s*(\\d+) kB");
+
+    /** The modules of the package {@code waggle_worker}, each after those that it imports. */
+    private static final List<String> MODULES = List.of(
+            "spark_files",
+            "errors",
+            "user_code",
+            "columns",
+            "randomness",
+            "threads",
+            "outputs",
+            "results",
+            "forks",
+            "remote",
+            "rewards",
+            "adapters",
+            "schemas",
+            "tools",
+            "environments",
+            "episodes",
+            "server");
+
+    private final Process process;
+    private final Writer requests;
+    private final BufferedReader replies;
+    private final Thread listener;
+    private final Deque<String> errors = new ArrayDeque<>();
+
+    private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+    private final Map<String, Future<String>> sentOnce = new ConcurrentHashMap<>();
+    private final AtomicLong sent = new AtomicLong();
+    private volatile @Nullable Exception failure;
+
+    /** A write blocks while the worker is busy, which must not block a caller past its time limit. */
+    private final ExecutorService writer = Background.pool("waggle-python-stdin", 1);
+
+    private PythonProcess(Process process, String firstLines) {
+        this.process = process;
+        this.requests = process.outputWriter(UTF_8);
+        this.replies = process.inputReader(UTF_8);
+        this.listener = new Thread(this::listen, "waggle-python-stderr");
+        listener.setDaemon(true);
+        listener.start();
+        writer.execute(() -> write(firstLines));
+        Thread reader = new Thread(this::read, "waggle-python-stdout");
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    /**
+     * Starts a worker, which loads the code on the first request.
+     *
+     * @param function names the callee in messages
+     * @param python has the interpreter as its command
+     * @param code a {@code file}, or an {@code archive} in Base64; or the {@code libraries} of a process that only
+     *     forks workers
+     */
+    public static PythonProcess start(String function, ProcessBuilder python, Map<String, String> code) {
+        try {
+            sparkFiles().ifPresent(folder -> python.environment().put("WAGGLE_SPARK_FILES", folder.toString()));
+            python.command().addAll(List.of("-u", "-c", source("worker.py")));
+            Map<String, String> modules = new LinkedHashMap<>();
+            for (String module : MODULES) {
+                modules.put("waggle_worker." + module, source("waggle_worker/" + module + ".py"));
+            }
+            return new PythonProcess(python.start(), Json.line(modules) + "\n" + Json.line(code));
+        } catch (IOException e) {
+            throw new RunException(
+                    FailureKind.RESOURCE,
+                    "Cannot start Python for %s: %s (see its key executable)".formatted(function, e.getMessage()),
+                    e);
+        }
+    }
+
+    /** Returns a worker that was forked from another, and so has the worker's modules already. */
+    static PythonProcess of(ForkedProcess process, Map<String, String> code) {
+        return new PythonProcess(process, Json.line(code));
+    }
+
+    /** Returns the folder in which a worker that starts now finds the files added to the Spark session. */
+    static Optional<Path> sparkFiles() {
+        return HOST.flatMap(ModelHost::sparkFiles);
+    }
+
+    private static String source(String name) throws IOException {
+        try (InputStream in = PythonProcess.class.getResourceAsStream(name)) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Sends a request. The response fails if the process ends first. */
+    public synchronized Future<String> send(String request) {
+        Exception ended = failure;
+        if (ended != null) {
+            return CompletableFuture.failedFuture(ended);
+        }
+        String number = String.valueOf(sent.incrementAndGet());
+        CompletableFuture<String> response = new CompletableFuture<>();
+        pending.put(number, response);
+        writer.execute(() -> write(number + " " + request));
+        return response;
+    }
+
+    /** Sends a request unless it was sent before, and returns the same response either way. */
+    public Future<String> sendOnce(String request) {
+        return sentOnce.computeIfAbsent(request, this::send);
+    }
+
+    /** Sends a request whose response nobody waits for. */
+    public synchronized void post(String request) {
+        if (failure == null) {
+            writer.execute(() -> write("0 " + request));
+        }
+    }
+
+    private void write(String line) {
+        try {
+            requests.write(line + "\n");
+            requests.flush();
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void read() {
+        try (replies) {
+            for (String line = replies.readLine(); line != null; line = replies.readLine()) {
+                // Other lines come from a wrapper script or sitecustomize, before the worker starts.
+                String[] parts = line.split(" ", 2);
+                CompletableFuture<String> response = parts.length < 2 ? null : pending.remove(parts[0]);
+                if (response != null) {
+                    response.complete(parts[1]);
+                } else if (parts.length == 2 && parts[0].equals("ask")) {
+                    InstanceRelay.relay(parts[1], this);
+                }
+            }
+            fail(new EOFException());
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /** Fails all pending and later requests. */
+    private synchronized void fail(Exception cause) {
+        failure = cause;
+        pending.values().forEach(response -> response.completeExceptionally(cause));
+        writer.shutdown();
+    }
+
+    /** Fails all requests and kills the process. */
+    public void end(Exception cause) {
+        fail(cause);
+        kill();
+    }
+
+    /** Returns whether it is running and takes requests. */
+    public boolean isAlive() {
+        return failure == null && process.isAlive();
+    }
+
+    /** Returns the memory that it has allocated; 0 except on Linux. */
+    long residentBytes() {
+        try {
+            String status = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "status"), ISO_8859_1);
+            Matcher kibibytes = ANONYMOUS_MEMORY.matcher(status);
+            return kibibytes.find() ? Long.parseLong(kibibytes.group(1)) << 10 : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** Closes its input, so that it runs its exit handlers, and kills what is left of it after a second. */
+    public void stop() {
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::kill);
+        try {
+            requests.close();
+        } catch (IOException e) {
+            kill();
+        }
+    }
+
+    /** Returns its exit code for messages; empty if it is still running. */
+    public String exitCode() throws InterruptedException {
+        return process.waitFor(1, TimeUnit.SECONDS) ? " with exit code " + process.exitValue() : "";
+    }
+
+    private void kill() {
+        // Workers of a process pool would outlive it.
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Returns the tail of its standard error, for messages; empty if there is none. */
+    String lastErrors() throws InterruptedException {
+        listener.join(1000);
+        synchronized (errors) {
+            String words = String.join(" | ", errors);
+            String kept = words.substring(Math.max(0, words.length() - KEPT_CHARACTERS));
+            return kept.isEmpty() ? "" : "; standard error: " + kept;
+        }
+    }
+
+    private void listen() {
+        try (BufferedReader lines = process.errorReader(UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                synchronized (errors) {
+                    errors.add(line.strip());
+                    if (errors.size() > KEPT_LINES) {
+                        errors.remove();
+                    }
+                }
+            }
+        } catch (IOException e) {
+            // The process has exited, and its remaining output is lost.
+            return;
+        }
+    }
+}

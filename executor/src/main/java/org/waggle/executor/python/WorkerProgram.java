@@ -1,0 +1,99 @@
+package org.waggle.executor.python;
+
+import java.io.Serializable;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.waggle.common.spi.ResourceFiles;
+
+/**
+ * Code that has a worker process in each JVM, shared by all of its functions. Episodes may start further ones.
+ *
+ * @param run identifies the run whose end stops the worker; empty outside a run
+ * @param file the code's file as the recipe names it
+ * @param executable the Python that the recipe or Spark's settings name; empty if none does
+ * @param code called only when a worker starts
+ */
+public record WorkerProgram(String run, String file, String executable, CodeSource code) implements Serializable {
+    /** Fetches the code on an executor. */
+    @FunctionalInterface
+    public interface CodeSource extends Serializable {
+        /** Returns the code. */
+        PythonCode fetch();
+    }
+
+    /** Returns a component's code outside a run, for which each executor reads the file. */
+    public static WorkerProgram ofFile(PythonComponent component) {
+        String file = component.file();
+        return new WorkerProgram(
+                "",
+                file,
+                component.executable(),
+                () -> PythonCode.read(ResourceFiles.locate(file).toString()));
+    }
+
+    /**
+     * Returns code that the driver has read outside a run. Equal code shares a worker, which is stopped like that of an
+     * abandoned run.
+     */
+    public static WorkerProgram of(PythonComponent component, PythonCode code) {
+        String version = UUID.nameUUIDFromBytes(code.archive()).toString();
+        String file = component.file();
+        return new WorkerProgram(version, "", component.executable(), () -> code.located(file));
+    }
+
+    /** Stops this JVM's workers of a run. */
+    public static void stopAll(String run) {
+        PythonCalls.stopAll(run);
+    }
+
+    /** Returns this JVM's worker. */
+    public PythonCalls calls() {
+        return PythonCalls.of(run, List.of(file, executable));
+    }
+
+    /** Returns whether both have the same {@link #calls}. */
+    public boolean sharesWorkerWith(WorkerProgram other) {
+        return run.equals(other.run) && file.equals(other.file) && executable.equals(other.executable);
+    }
+
+    /** Starts a worker process; messages name the function. */
+    public PythonProcess start(String function) {
+        PythonCode fetched = code.fetch();
+        return PythonProcess.start(function, interpreter(fetched), description(fetched));
+    }
+
+    /**
+     * Starts the process that further workers are forked from.
+     *
+     * @param libraries the first worker's response to that request
+     */
+    public PythonProcess startParent(String function, String libraries) {
+        return PythonProcess.start(function, interpreter(code.fetch()), Map.of("libraries", libraries));
+    }
+
+    /** Returns a forked process as a worker of this code. */
+    public PythonProcess adopt(ForkedProcess process) {
+        return PythonProcess.of(process, description(code.fetch()));
+    }
+
+    private Map<String, String> description(PythonCode fetched) {
+        return Map.of(
+                "archive",
+                Base64.getEncoder().encodeToString(fetched.located(file).archive()));
+    }
+
+    private ProcessBuilder interpreter(PythonCode fetched) {
+        String python = Stream.of(executable, System.getenv().getOrDefault("PYSPARK_PYTHON", ""))
+                .filter(name -> !name.isBlank())
+                .findFirst()
+                .or(fetched::driverPython)
+                .orElse("python3");
+        // As for Spark's own Python workers: output goes to the executor's log, and sets have one order everywhere.
+        ProcessBuilder builder = new ProcessBuilder(python).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putIfAbsent("PYTHONHASHSEED", "0");
+        return builder;
+    }
+}

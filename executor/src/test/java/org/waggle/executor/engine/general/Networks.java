@@ -1,0 +1,89 @@
+package org.waggle.executor.engine.general;
+
+import java.util.List;
+import org.waggle.common.architecture.Attention;
+import org.waggle.common.architecture.Block;
+import org.waggle.common.architecture.Head;
+import org.waggle.common.architecture.Network;
+import org.waggle.common.architecture.Script;
+import org.waggle.common.data.Seed;
+import org.waggle.executor.engine.ParameterLayout.Parameter;
+import org.waggle.executor.engine.TextShape;
+import org.waggle.executor.engine.config.ModelConfig;
+import org.waggle.executor.engine.tuned.DecoderShape;
+
+/** Models on the general path, for tests. */
+public final class Networks {
+    public static final Script LLAMA = Script.of(Networks.class, "llama.py");
+
+    private Networks() {}
+
+    /** A small GPT-2; the keys override or extend its configuration, each followed by a comma. */
+    public static TextShape gpt2(String keys) {
+        String sizes = "{'vocab_size': 37, 'n_embd': 32, 'n_head': 4, 'n_layer': 2, 'n_positions': 48, ";
+        return ModelConfig.read((sizes + keys + "'model_type': 'gpt2'}").replace('\'', '"'), "config.json");
+    }
+
+    /** A small Qwen3.5 with attention between two Gated DeltaNet layers; keys as for {@link #gpt2}. */
+    public static TextShape qwen35(String keys) {
+        String sizes = """
+                {'vocab_size': 37, 'hidden_size': 32, 'intermediate_size': 64, 'num_hidden_layers': 3,
+                 'full_attention_interval': 2, 'num_attention_heads': 2, 'num_key_value_heads': 1, 'head_dim': 16,
+                 'linear_num_key_heads': 2, 'linear_key_head_dim': 16, 'linear_num_value_heads': 4, 'linear_value_head_dim': 8,
+                """;
+        return ModelConfig.read((sizes + keys + "'model_type': 'qwen3_5_text'}").replace('\'', '"'), "config.json");
+    }
+
+    /** The general path's counterpart of a tuned language model. */
+    public static NetworkShape llama(DecoderShape shape, Script script) {
+        Network.Builder network = Network.builder(script, shape.vocabulary(), shape.hidden(), shape.maxPositions());
+        network.outer()
+                .embedding("model.embed_tokens", shape.vocabulary(), shape.hidden())
+                .rmsNorm("model.norm", shape.hidden())
+                .setting("eps", shape.normEpsilon());
+        for (int i = 0; i < shape.layers(); i++) {
+            String prefix = "model.layers." + i + ".";
+            Block.Builder layer = network.layer("")
+                    .attention(new Attention(shape.heads(), shape.keyValueHeads(), shape.headSize()))
+                    .rotary(shape.rotary().inverseFrequencies(shape.headSize()), 1);
+            shape.layout().parameters().stream()
+                    .filter(parameter -> parameter.name().startsWith(prefix))
+                    .forEach(parameter -> declare(layer, parameter));
+        }
+        return NetworkShape.of(
+                network.build(new Head.LanguageModel(shape.tiedEmbeddings() ? "model.embed_tokens" : "lm_head")));
+    }
+
+    /** Random values that depend on the parameters' names, not on their order. Norms are near 1. */
+    public static float[] values(List<Parameter> parameters) {
+        float[] values =
+                new float[(int) parameters.stream().mapToLong(Parameter::size).sum()];
+        for (Parameter parameter : parameters) {
+            Seed seed = new Seed(7).at(parameter.name());
+            int mean = mean(parameter);
+            for (int i = 0; i < parameter.size(); i++) {
+                values[(int) parameter.offset() + i] =
+                        (float) (mean + 0.15 * seed.at(i).normal());
+            }
+        }
+        return values;
+    }
+
+    private static int mean(Parameter parameter) {
+        // A slow decay, so that a recurrent state still matters a chunk later.
+        if (parameter.name().endsWith("A_log")) {
+            return -4;
+        }
+        return !parameter.isMatrix() && parameter.name().endsWith(".weight") ? 1 : 0;
+    }
+
+    private static void declare(Block.Builder layer, Parameter parameter) {
+        if (parameter.isLinear()) {
+            layer.linear(parameter.module(), (int) parameter.columns(), parameter.rows());
+        } else if (parameter.module().endsWith("norm")) {
+            layer.rmsNorm(parameter.module(), parameter.rows());
+        } else {
+            layer.tensor(parameter.name(), parameter.rows());
+        }
+    }
+}
