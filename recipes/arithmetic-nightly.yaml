@@ -1,3 +1,4 @@
+# No full run of this recipe is on record, only a shortened one.
 # Nightly incremental training. Each run trains on the files added since the last one and is promoted if its held-out
 # score does not drop. A run takes a minute or two on 2 cores.
 #

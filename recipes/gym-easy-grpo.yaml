@@ -1,3 +1,4 @@
+# No full run of this recipe is on record, only a shortened one.
 # Three easy reasoning-gym tasks from random weights: base conversion up to 20, single-digit arithmetic and small
 # fractions. SFT with 50% label noise, then GRPO with reasoning-gym's verifiers.
 #

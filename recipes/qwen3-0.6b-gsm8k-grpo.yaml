@@ -1,5 +1,6 @@
+# This recipe has never been run, only validated.
 # GRPO for Qwen3-0.6B on GSM8K, rewarding the correct final number.
-# Sized for 8 GPUs with at least 24 GB each. This recipe is validated but has not been run.
+# Sized for 8 GPUs with at least 24 GB each.
 #
 #   ./waggle check recipes/qwen3-0.6b-gsm8k-grpo.yaml --set models.policy.path=MODEL \
 #       --set task.path=GSM8K/main/train-*.parquet --set task.held-out.path=GSM8K/main/test-*.parquet

@@ -1,3 +1,4 @@
+# No full run of this recipe is on record, only a shortened one.
 # DPO with LoRA for SmolLM2 on synthetic pairs: a correct sum is chosen over one with a wrong digit. The base model is
 # the reference model.
 #

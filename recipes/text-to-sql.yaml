@@ -2,7 +2,7 @@
 #
 #   ./waggle train recipes/text-to-sql.yaml
 #
-# held-out/pass@1 is greedy execution accuracy: 0.57 after SFT and 0.85 after GRPO; see docs/results/learning.md#text-to-sql.
+# held-out/pass@1 is greedy execution accuracy; see docs/results/learning.md#text-to-sql.
 models: {policy: {path: HuggingFaceTB/SmolLM2-135M-Instruct, adapter: {type: lora, rank: 16, alpha: 32}}}
 task: {path: recipes/data/shop/questions.jsonl, held-out: 0.16}
 environment: {type: sql, tables: [recipes/data/shop/customers.csv, recipes/data/shop/orders.csv]}

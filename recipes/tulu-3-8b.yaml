@@ -1,5 +1,6 @@
+# This recipe has never been run, only validated.
 # TÜLU 3 (arXiv:2411.15124) with its 8B hyperparameters: SFT on decontaminated data, DPO on on-policy and off-policy
-# pairs, a reward model, then PPO with a math verifier. It needs a GPU cluster, and is validated but has not been run.
+# pairs, a reward model, then PPO with a math verifier. It needs a GPU cluster.
 # recipes/tulu-3.yaml runs the same phases on a CPU in minutes.
 #
 #   ./waggle train recipes/tulu-3-8b.yaml --master …
