@@ -6,7 +6,10 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileStatus;
@@ -84,6 +87,7 @@ public record DataFiles(Storage storage, DataFormat format) {
         List<FileStatus> data = files.stream()
                 .filter(file -> file.use() != Use.NO_DATA)
                 .map(DataFile::status)
+                .distinct()
                 .toList();
         if (data.isEmpty()) {
             throw RunException.input(
@@ -112,6 +116,9 @@ public record DataFiles(Storage storage, DataFormat format) {
                             ? inside(path, status)
                             : List.of(new DataFile(status, status.getPath().getName(), Use.TRAIN, "")));
         }
+        // The alternatives of a pattern may overlap, as in {en/*,*/train.jsonl}.
+        Set<Map.Entry<Path, Use>> seen = new HashSet<>();
+        files.removeIf(file -> !seen.add(Map.entry(file.status().getPath(), file.use())));
         files.sort(Comparator.comparing(file -> file.status().getPath().toString()));
         return files;
     }

@@ -48,6 +48,12 @@ class DataFilesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"{old/d*,old/*.jsonl}", "{old,old/d*}"})
+    void overlappingAlternativesListAFileOnce(String pattern) {
+        assertThat(found(pattern)).containsExactly("old/d:1.jsonl");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '=', textBlock = """
             a[1].jsonl         = a1.jsonl
             {1,a}*.jsonl       = 10:30.jsonl a1.jsonl a[1].jsonl
