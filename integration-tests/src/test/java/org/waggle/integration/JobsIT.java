@@ -133,6 +133,18 @@ class JobsIT {
     }
 
     @Test
+    void aComparisonNamesTheArmWhoseRecipeIsMissing() throws IOException {
+        Files.writeString(folder.resolve("grid.yaml"), "job: {type: barfi, environment: {type: grid-world}, steps: 1}");
+        Path arms = Files.writeString(folder.resolve("arms.yaml"), """
+            {name: typo, seeds: [1], metric: policy/return, columns: [], arms: [
+              {name: a, recipe: grid.yaml, set: []}, {name: b, recipe: gird.yaml, set: []}]}
+            """);
+
+        assertThat(Waggle.run("compare", arms.toString()).err())
+                .contains("gird.yaml: there is no such file", "arms.b.recipe");
+    }
+
+    @Test
     void checkPrintsTheDefaultsAndLoadsTheCode() throws IOException {
         String recipe = recipe("nap");
 
