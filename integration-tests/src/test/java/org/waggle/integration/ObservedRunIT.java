@@ -103,9 +103,11 @@ class ObservedRunIT {
     @Test
     void theDashboardAsksForWhatIsThere(@TempDir Path folder) throws IOException, InterruptedException {
         spark.close();
+        LatestMetrics.ofThisProcess().show(line(9, Map.of("eval/earlier/pass@1", 0.5)));
         Waggle.trained(Waggle.tiny(folder), folder.resolve("run"));
         openSpark();
         String there = scraped() + get("/metrics/executors/prometheus/");
+        assertThat(there).as("metrics of an earlier run").doesNotContain("eval_earlier");
         List<String> asked = new ArrayList<>();
         for (JsonNode expression :
                 new ObjectMapper().readTree(DASHBOARD.toFile()).findValues("expr")) {

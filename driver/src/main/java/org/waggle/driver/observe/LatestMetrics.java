@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.waggle.driver.metrics.MetricsLine;
 
-/** Holds the latest value of each metric in this process. Values outlive their run until another overwrites them. */
+/** Holds the latest value of each metric in this process. Values outlive their run until the next one starts. */
 public final class LatestMetrics {
     private static final LatestMetrics THIS_PROCESS = new LatestMetrics();
 
@@ -20,6 +20,11 @@ public final class LatestMetrics {
     /** Returns the process-wide instance, which the Spark plugin reads. */
     public static LatestMetrics ofThisProcess() {
         return THIS_PROCESS;
+    }
+
+    /** Forgets an earlier run's metrics. Gauges that are already registered read NaN until they get a new value. */
+    public void clear() {
+        newest.clear();
     }
 
     /** Publishes a finished step's metrics, plus {@code step} and {@code updates}. */

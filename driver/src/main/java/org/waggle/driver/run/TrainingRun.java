@@ -28,6 +28,7 @@ import org.waggle.driver.loop.Phases;
 import org.waggle.driver.loop.TrainingLoop;
 import org.waggle.driver.memory.ResidentMemory;
 import org.waggle.driver.metrics.MetricsLine;
+import org.waggle.driver.observe.LatestMetrics;
 import org.waggle.driver.phase.EnvironmentCheck;
 import org.waggle.driver.phase.Exchange;
 import org.waggle.driver.phase.FirstProblems;
@@ -168,6 +169,7 @@ public final class TrainingRun {
      */
     public Finished run(Lease lease) {
         Instant start = Instant.now();
+        LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         Recovery recovery =
                 new Recovery(spark, screen, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
