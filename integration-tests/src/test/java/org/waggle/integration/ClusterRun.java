@@ -122,8 +122,8 @@ record ClusterRun(Kubectl kubectl, String name) {
 
     /** The audit's verdict: {@code clean}, or its findings. */
     String audit() {
-        String said = kubectl.inPod(name + "-audit", "waggle", "audit", root());
-        return said.contains(root() + ": clean. ") ? "clean" : said;
+        String text = kubectl.inPod(name + "-audit", "waggle", "audit", root());
+        return text.contains(root() + ": clean. ") ? "clean" : text;
     }
 
     /** Checksum of a model. */

@@ -30,15 +30,15 @@ class CommandsIT {
     static void train() throws IOException {
         recipe = Waggle.tiny(folder);
         run = folder.resolve("run").toString();
-        String said = done(Waggle.spark("local[2]", "train", recipe, "--run", run));
-        assertThat(said).contains("step 7/7 grpo", "Done: tiny, 7 steps", "./waggle generate " + run);
+        String text = done(Waggle.spark("local[2]", "train", recipe, "--run", run));
+        assertThat(text).contains("step 7/7 grpo", "Done: tiny, 7 steps", "./waggle generate " + run);
     }
 
     @Test
     void checkSaysWhatARecipeWouldDoAndWritesNothing() {
-        String said = done(Waggle.run("check", recipe, "--set", "phases.grpo.steps=2"));
+        String text = done(Waggle.run("check", recipe, "--set", "phases.grpo.steps=2"));
 
-        assertThat(said)
+        assertThat(text)
                 .contains(
                         "steps: 2",
                         "# Plan",
@@ -55,9 +55,9 @@ class CommandsIT {
         double atEnd =
                 files.metrics().get(LAST - 1).number("eval/held-out/pass@1").orElseThrow();
 
-        String said = done(Waggle.spark("local[2]", "evaluate", run, "--checkpoint", "7"));
+        String text = done(Waggle.spark("local[2]", "evaluate", run, "--checkpoint", "7"));
 
-        assertThat(said).containsPattern("held-out/pass@1 +" + String.format(Locale.ROOT, "%.4f", atEnd));
+        assertThat(text).containsPattern("held-out/pass@1 +" + String.format(Locale.ROOT, "%.4f", atEnd));
     }
 
     @Test
@@ -145,14 +145,14 @@ class CommandsIT {
 
     @Test
     void generateCompletesPrompts() {
-        String said =
+        String text =
                 done(Waggle.run("generate", run, "1+1=", "2+3=", "--samples=2", "--temperature=1", "--max-tokens=3"));
 
-        assertThat(said.lines()).hasSize(4);
-        assertThat(said.lines().map(line -> line.substring(0, 4))).containsExactly("1+1=", "1+1=", "2+3=", "2+3=");
+        assertThat(text.lines()).hasSize(4);
+        assertThat(text.lines().map(line -> line.substring(0, 4))).containsExactly("1+1=", "1+1=", "2+3=", "2+3=");
         assertThat(done(Waggle.run(
                         "generate", run, "1+1=", "2+3=", "--samples=2", "--temperature=1", "--max-tokens=3")))
-                .isEqualTo(said);
+                .isEqualTo(text);
     }
 
     @Test
@@ -235,9 +235,9 @@ class CommandsIT {
         assertThat(generate.code()).isEqualTo(2);
         assertThat(generate.err().lines()).hasSize(1).first().asString().contains("model.safetensors");
 
-        String said = done(
+        String text = done(
                 Waggle.spark("local[2]", "train", "--resume", damaged.root().toString()));
-        assertThat(said).contains("warning: Cannot read checkpoint", "policy/model.safetensors is corrupt", "step 7/7");
+        assertThat(text).contains("warning: Cannot read checkpoint", "policy/model.safetensors is corrupt", "step 7/7");
         assertThat(damaged.steps()).containsExactly(1, 2, 3, 4, 5, 6, 7);
         assertThat(damaged.model(LAST)).isEqualTo(new RunFiles(Path.of(run)).model(LAST));
     }

@@ -74,7 +74,7 @@ class DatasetIT {
         String whole = folder.resolve("whole").toString();
         String resumed = folder.resolve("resumed").toString();
 
-        String said = done(Waggle.spark("local[2]", "train", recipe, "--run", whole));
+        String text = done(Waggle.spark("local[2]", "train", recipe, "--run", whole));
         done(Waggle.spark("local[1]", "train", recipe, "--run", resumed));
         Files.delete(file);
         RunFiles run = new RunFiles(Path.of(resumed));
@@ -88,7 +88,7 @@ class DatasetIT {
         done(Waggle.spark("local[1]", "train", "--resume", resumed));
 
         assertThat(Files.readString(manifest)).contains("Dataset[older=1, ");
-        assertThat(said).containsPattern("data: 200 rows: 1[5-7]\\d to train on, [34]\\d held out\n");
+        assertThat(text).containsPattern("data: 200 rows: 1[5-7]\\d to train on, [34]\\d held out\n");
         assertThat(run.model(7)).isEqualTo(new RunFiles(Path.of(whole)).model(7));
         assertThat(run.metrics().get(6).number("data/epoch").orElseThrow()).isBetween(0.1, 2.0);
         assertThat(done(Waggle.spark("local[1]", "evaluate", whole))).contains("held-out/pass@1");
@@ -102,7 +102,7 @@ class DatasetIT {
 
         Files.createDirectories(Path.of(Objects.requireNonNull(System.getenv("SPARK_HOME")), "jars"));
 
-        String said = done(Waggle.spark(
+        String text = done(Waggle.spark(
                 "local-cluster[2,1,1024]",
                 "train",
                 recipe,
@@ -115,7 +115,7 @@ class DatasetIT {
                 "--set",
                 "phases.grpo.steps=1"));
 
-        assertThat(said).contains("Done: tiny, 2 steps");
+        assertThat(text).contains("Done: tiny, 2 steps");
     }
 
     @Test

@@ -74,9 +74,9 @@ class DecontaminationIT {
                 decontamination);
     }
 
-    private Task opened(Task task, RequiredColumns needs) {
+    private Task opened(Task task, RequiredColumns required) {
         String data = folder.resolve("data-" + told.size()).toString();
-        return Datasets.opened(spark, task, null, needs, new org.apache.hadoop.fs.Path(data), told::add);
+        return Datasets.opened(spark, task, null, required, new org.apache.hadoop.fs.Path(data), told::add);
     }
 
     private static List<String> trained(Task task) {
@@ -152,15 +152,15 @@ class DecontaminationIT {
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String benchmark = file("benchmark.csv", Stream.of("id,question", "1," + words(0, 9)));
         String trained = file("train.txt", Stream.of("Hello! " + measured, words(0, 9) + " yes", "clean"));
-        RequiredColumns needs =
+        RequiredColumns required =
                 new RequiredColumns(false, false, false, new TreeMap<>(), new TreeMap<>(), sums, Consumers.NONE);
 
         Task task =
-                opened(dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, benchmark)), needs);
+                opened(dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, benchmark)), required);
 
         assertThat(trained(task)).containsExactly("clean");
         assertThatThrownBy(() -> opened(
-                        dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, "none.csv")), needs))
+                        dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, "none.csv")), required))
                 .hasMessageContaining("none.csv");
     }
 
@@ -192,10 +192,10 @@ class DecontaminationIT {
         Task sums = new Addition(10, 99, 150, "Please tell me the sum of {a} and {b} now.", 20, 0);
         String measured = sums.problem(new Seed(0), Split.HELD_OUT, 7).prompt();
         String trained = file("train.txt", Stream.of("Hello! " + measured, "clean"));
-        RequiredColumns needs = new RequiredColumns(
+        RequiredColumns required = new RequiredColumns(
                 false, false, false, new TreeMap<>(), new TreeMap<>(), new Asked(sums), Consumers.NONE);
 
-        Task task = opened(new Asked(dataset(trained, new HeldOut.Share(0), HALF)), needs);
+        Task task = opened(new Asked(dataset(trained, new HeldOut.Share(0), HALF)), required);
 
         assertThat(trained(task)).containsExactly("clean");
     }

@@ -88,8 +88,8 @@ class DriverBytesIT {
                     recipe,
                     new org.apache.hadoop.fs.Path(folder.resolve("run").toUri()),
                     "name: tiny\n");
-            RunConsole screen = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
-            new TrainingRun(spark, recipe, run, screen, StopSignal.never()).run();
+            RunConsole console = new RunConsole(new PrintStream(watch, true, StandardCharsets.UTF_8), Surface.LOG);
+            new TrainingRun(spark, recipe, run, console, StopSignal.never()).run();
 
             assertThat(watch.kept).hasSizeGreaterThanOrEqualTo(31);
             assertThat(watch.kept.get(30)).as(watch.kept.toString()).isLessThanOrEqualTo(watch.kept.get(10));

@@ -147,11 +147,11 @@ class EveryMethodIT {
 
     /** Resolves the defaults first, so that the wrapped objective is the method's own. */
     private static String withRecordedLoss(JsonNode recipe) {
-        RunResolutionContext around = new RunResolutionContext(
+        RunResolutionContext context = new RunResolutionContext(
                 new Storage(new Configuration()),
                 SharedSpark.session().sparkContext().getConf());
         ObjectNode complete = yaml(new RecipeWriter(COMPONENTS)
-                .write(new RecipeReader(COMPONENTS, around).read("method.yaml", recipe.toString(), List.of())));
+                .write(new RecipeReader(COMPONENTS, context).read("method.yaml", recipe.toString(), List.of())));
         ObjectNode last =
                 complete.withObject("/phases/" + (complete.path("phases").size() - 1));
         JsonNode objective = last.path("objective");

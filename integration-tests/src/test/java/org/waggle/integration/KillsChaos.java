@@ -205,7 +205,7 @@ class KillsChaos {
     private void note(ChaosLog log, int seed, RunFiles run, Ended ended) throws IOException {
         boolean identical = ended.outcome().code() == 0 && Arrays.equals(run.model(STEPS), expected.model(STEPS));
         Waggle.Outcome audit = Waggle.run("audit", run.root().toString());
-        String said = audit.code() == 0
+        String text = audit.code() == 0
                 ? "clean"
                 : audit.out().lines().skip(1).findFirst().orElse(audit.err());
         long fallBacks = ended.outcome()
@@ -214,8 +214,8 @@ class KillsChaos {
                 .filter(line -> line.contains("restoring the checkpoint"))
                 .count();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - ended.start());
-        log.add(seed, new ChaosLog.Result(ended.kills(), ended.outcome().code(), identical, said, fallBacks, seconds));
+        log.add(seed, new ChaosLog.Result(ended.kills(), ended.outcome().code(), identical, text, fallBacks, seconds));
         assertThat(identical).as(ended.outcome().err()).isTrue();
-        assertThat(said).isEqualTo("clean");
+        assertThat(text).isEqualTo("clean");
     }
 }

@@ -83,8 +83,8 @@ record Kubectl(String namespace, String image) {
 
     /** Returns an object, or a missing node if it does not exist. */
     JsonNode get(String kind, String name) {
-        String said = run("get", kind, name, "--ignore-not-found", "-o", "json");
-        return json(said.isEmpty() ? "{}" : said);
+        String text = run("get", kind, name, "--ignore-not-found", "-o", "json");
+        return json(text.isEmpty() ? "{}" : text);
     }
 
     private static JsonNode json(String text) {
@@ -119,9 +119,9 @@ record Kubectl(String namespace, String image) {
                 PATIENCE,
                 () -> List.of("Succeeded", "Failed")
                         .contains(get("pod", name).at("/status/phase").asText()));
-        String said = run("logs", name);
+        String text = run("logs", name);
         run("delete", "pod", name, "--now");
-        return said;
+        return text;
     }
 
     static void await(String what, Duration patience, BooleanSupplier condition) {

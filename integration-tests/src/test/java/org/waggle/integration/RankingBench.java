@@ -127,7 +127,7 @@ class RankingBench {
                             .mapToObj(own::at)
                             .map(draw -> typical(draw) + (draw.uniform() < 0.1 ? STYLE : ""))
                             .toList();
-                    double[] scores = scorer.judged(0, TASK.problem(own, Split.TRAIN, 0), texts)
+                    double[] scores = scorer.scoreTexts(0, TASK.problem(own, Split.TRAIN, 0), texts)
                             .rewards();
                     return isCorrect(texts.get(Softmax.argmax(scores))) ? 1 : 0;
                 })

@@ -51,11 +51,11 @@ class RolloutPairsIT {
 
     /** A row of the table of samples, with what a judge's heads say as multiples of ln 3. */
     private static String row(String group, int sample, String text, double reward, int... heads) {
-        String said = IntStream.of(heads)
+        String value = IntStream.of(heads)
                 .mapToObj(head -> String.valueOf(head * LN3))
                 .collect(Collectors.joining(", ", "[", "]"));
         return "SELECT 'r' AS run, 7 AS step, 'sample' AS phase, '%s' AS group_id, %d AS sample, '%1$s?' AS prompt, '%1$s' AS problem_id, '' AS chat, 'end_of_sequence' AS stop_reason, '' AS answer, '%s' AS completion, %sD AS reward, map('judge/a', 'It says [1].', 'judge/b', '%s') AS extra"
-                .formatted(group, sample, text, reward, said);
+                .formatted(group, sample, text, reward, value);
     }
 
     private static List<Row> asked(String sql, String... rows) {

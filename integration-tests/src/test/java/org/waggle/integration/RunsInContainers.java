@@ -25,7 +25,7 @@ class RunsInContainers {
 
     @Test
     void aRunNeedsNeitherRootNorNetworkNorAWritableImage() {
-        String said = Containers.output(
+        String text = Containers.output(
                 "waggle",
                 "train",
                 "/opt/waggle/recipes/arithmetic-grpo.yaml",
@@ -38,16 +38,16 @@ class RunsInContainers {
                 "--set",
                 "phases.grpo.steps=1");
 
-        assertThat(said).contains("step 2/2 grpo", "Done: arithmetic-grpo, 2 steps");
+        assertThat(text).contains("step 2/2 grpo", "Done: arithmetic-grpo, 2 steps");
     }
 
     @Test
     void thereIsNoCompilerAndNothingOfOursCanBeChanged() {
-        String said = Containers.output(
+        String text = Containers.output(
                 "bash",
                 "-c",
                 "id -u; for c in gcc cc javac; do command -v $c || true; done; find /opt/waggle /opt/spark/jars -perm /022 -not -type l");
 
-        assertThat(said.strip()).isEqualTo("185");
+        assertThat(text.strip()).isEqualTo("185");
     }
 }

@@ -61,12 +61,12 @@ class StandaloneRuns {
 
     @Test
     void scoringTakesNoGpuWhereExecutorsStay() throws IOException, InterruptedException {
-        String said = assertRuns(
+        String text = assertRuns(
                 "task-profiles",
                 "placement task-profiles: ",
                 List.of("--conf", "spark.cores.max=2", "--conf", "spark.executor.resource.gpu.amount=1"));
 
-        assertThat(said).contains("hint: a GPU is present, but libtorch 2.7.1 (cpu, from ");
+        assertThat(text).contains("hint: a GPU is present, but libtorch 2.7.1 (cpu, from ");
     }
 
     @Test

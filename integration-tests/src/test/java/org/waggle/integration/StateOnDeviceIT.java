@@ -100,7 +100,7 @@ class StateOnDeviceIT {
     private static void train(
             JavaSparkContext spark,
             Recipe recipe,
-            StateStorage holding,
+            StateStorage stateStorage,
             Path to,
             int after,
             Map<Integer, Policies> saved) {
@@ -110,7 +110,7 @@ class StateOnDeviceIT {
                 models.stream().map(Model::spec).toList(),
                 models.stream().map(Model::base).toList());
         RunContext context = new RunContext(
-                spark, recipe, to + "/" + after, Transfers.broadcast(spark, nodes), StopSignal.never(), holding);
+                spark, recipe, to + "/" + after, Transfers.broadcast(spark, nodes), StopSignal.never(), stateStorage);
         UpdateStage update = new UpdateStage(context);
         InitialStage initial = new InitialStage(context, update);
         CheckpointStage checkpoints = new CheckpointStage(context, update, initial, storage);
@@ -130,11 +130,11 @@ class StateOnDeviceIT {
                                     exchange,
                                     ComponentStates.NONE),
                             new Learner(context, update),
-                            new Saving(checkpoints, to, saved, holding instanceof StateStorage.OnDevice))
+                            new Saving(checkpoints, to, saved, stateStorage instanceof StateStorage.OnDevice))
                     .run(first, new Schedule(recipe).after(after));
         }
         PolicyCache.shared().forget(context.run());
-        holding.free();
+        stateStorage.free();
     }
 
     private static Policies restored(CheckpointStage checkpoints, org.apache.hadoop.fs.Path from, Policies saved) {

@@ -171,7 +171,7 @@ abstract class StorageContract {
         ledger.write(10);
         ledger.write(20);
 
-        ledger.cutAfter(10);
+        ledger.deleteAfter(10);
 
         assertThat(ledger.entries()).containsExactly(entry);
         assertThat(names(run.ledger())).containsExactly("step-000010.jsonl");
@@ -186,7 +186,7 @@ abstract class StorageContract {
         assertThat(new RolloutReader(table).samples(1, 10))
                 .containsExactly(new StoredSample(
                         1, 0, "s000001-n0-g00000", 0, "1+1=", "2", "2", 1, new TreeMap<>(), 0.5, true));
-        table.cutAfter(0);
+        table.deleteAfter(0);
         assertThat(table.steps()).isEmpty();
     }
 

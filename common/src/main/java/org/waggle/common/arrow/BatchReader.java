@@ -142,8 +142,8 @@ final class BatchReader implements Columns {
         for (int row = 0; row < rows; row++) {
             values[row] = new boolean[length(list, row, 8 * data.limit())];
             int at = list.getElementStartIndex(row);
-            for (int place = 0; place < values[row].length; place++, at++) {
-                values[row][place] = (data.get(at >> 3) >> (at & 7) & 1) != 0;
+            for (int index = 0; index < values[row].length; index++, at++) {
+                values[row][index] = (data.get(at >> 3) >> (at & 7) & 1) != 0;
             }
         }
         return values;
@@ -167,7 +167,7 @@ final class BatchReader implements Columns {
         MapVector map = vector(name, MapVector.class);
         StructVector entries = (StructVector) map.getDataVector();
         String[] values = texts((VarCharVector) entries.getChild(MapVector.VALUE_NAME), entries.getValueCount());
-        return maps(map, entries, place -> values[place]);
+        return maps(map, entries, index -> values[index]);
     }
 
     List<Map<String, Attachment>> attachments() {
@@ -177,7 +177,7 @@ final class BatchReader implements Columns {
         MapVector map = vector("attachments", MapVector.class);
         StructVector entries = (StructVector) map.getDataVector();
         VarBinaryVector contents = (VarBinaryVector) entries.getChild(MapVector.VALUE_NAME);
-        return maps(map, entries, place -> new Attachment(types[place], contents.get(place)));
+        return maps(map, entries, index -> new Attachment(types[index], contents.get(index)));
     }
 
     List<Map<String, Double>> scoreMaps(String name) {
@@ -192,9 +192,9 @@ final class BatchReader implements Columns {
         StructVector entries = (StructVector) map.getDataVector();
         ListVector lists = (ListVector) entries.getChild(MapVector.VALUE_NAME);
         var data = RaggedVectors.whole(lists.getDataVector().getDataBuffer()).asDoubleBuffer();
-        return maps(map, entries, place -> {
-            double[] values = new double[length(lists, place, data.limit())];
-            data.get(lists.getElementStartIndex(place), values);
+        return maps(map, entries, index -> {
+            double[] values = new double[length(lists, index, data.limit())];
+            data.get(lists.getElementStartIndex(index), values);
             return values;
         });
     }
@@ -207,8 +207,8 @@ final class BatchReader implements Columns {
             int start = map.getElementStartIndex(row);
             int length = length(map, row, keys.length);
             maps[row] = length == 0 ? Map.of() : new LinkedHashMap<>();
-            for (int place = start; place < start + length; place++) {
-                maps[row].put(keys[place], value.apply(place));
+            for (int index = start; index < start + length; index++) {
+                maps[row].put(keys[index], value.apply(index));
             }
         }
         return Arrays.asList(maps);

@@ -52,11 +52,11 @@ final class ForeignReader implements Columns {
      *
      * @param stream schema, one record batch, end-of-stream marker and checksum
      * @param schema the expected schema message
-     * @param mostRows maximum number of rows accepted
+     * @param maxRows maximum number of rows accepted
      */
-    static <T> T read(byte[] stream, byte[] schema, int mostRows, Reading<T> reading) throws RejectedException {
+    static <T> T read(byte[] stream, byte[] schema, int maxRows, Reading<T> reading) throws RejectedException {
         try {
-            ForeignReader reader = open(stream, schema, mostRows);
+            ForeignReader reader = open(stream, schema, maxRows);
             T read = reading.of(reader);
             require(
                     reader.nodes == reader.batch.nodesLength() && reader.buffers == reader.batch.buffersLength(),
@@ -73,7 +73,7 @@ final class ForeignReader implements Columns {
         return Arrays.copyOf(stream, FRAME_BYTES + little(stream).getInt(Integer.BYTES));
     }
 
-    private static ForeignReader open(byte[] stream, byte[] schema, int mostRows) throws RejectedException {
+    private static ForeignReader open(byte[] stream, byte[] schema, int maxRows) throws RejectedException {
         require(
                 stream.length > schema.length && Arrays.equals(stream, 0, schema.length, schema, 0, schema.length),
                 "the schema does not match");
@@ -90,7 +90,7 @@ final class ForeignReader implements Columns {
         RejectedException.unless(batch.compression() == null, Rejection.COMPRESSED, "the columns are compressed");
         long count = batch.length();
         RejectedException.unless(
-                count >= 0 && count <= mostRows, Rejection.COUNTS, "%d rows (at most %d)".formatted(count, mostRows));
+                count >= 0 && count <= maxRows, Rejection.COUNTS, "%d rows (at most %d)".formatted(count, maxRows));
         return new ForeignReader(batch, slice(rest, FRAME_BYTES + header, (int) bodyBytes), (int) count);
     }
 
@@ -156,8 +156,8 @@ final class ForeignReader implements Columns {
         List<Map<String, String>> maps = new ArrayList<>(rows);
         for (int row = 0; row < rows; row++) {
             Map<String, String> map = new LinkedHashMap<>();
-            for (int place = ends[row]; place < ends[row + 1]; place++) {
-                require(map.put(keys[place], values[place]) == null, "a map has a duplicate key");
+            for (int index = ends[row]; index < ends[row + 1]; index++) {
+                require(map.put(keys[index], values[index]) == null, "a map has a duplicate key");
             }
             maps.add(map);
         }
@@ -170,12 +170,12 @@ final class ForeignReader implements Columns {
         int[] ends = offsets(count);
         ByteBuffer data = buffer(ends[count]);
         String[] texts = new String[count];
-        for (int place = 0; place < count; place++) {
+        for (int index = 0; index < count; index++) {
             try {
-                texts[place] = decoder.decode(slice(data, ends[place], ends[place + 1] - ends[place]))
+                texts[index] = decoder.decode(slice(data, ends[index], ends[index + 1] - ends[index]))
                         .toString();
             } catch (CharacterCodingException e) {
-                throw new RejectedException(Rejection.UTF_8, "text %d: %s".formatted(place, e.getMessage()));
+                throw new RejectedException(Rejection.UTF_8, "text %d: %s".formatted(index, e.getMessage()));
             }
         }
         return texts;
@@ -198,8 +198,8 @@ final class ForeignReader implements Columns {
         int[] ends = new int[count + 1];
         data.asIntBuffer().get(ends);
         require(ends[0] == 0, "offsets don't begin at 0");
-        for (int place = 0; place < count; place++) {
-            require(ends[place] <= ends[place + 1], "offsets decrease");
+        for (int index = 0; index < count; index++) {
+            require(ends[index] <= ends[index + 1], "offsets decrease");
         }
         return ends;
     }
@@ -215,14 +215,14 @@ final class ForeignReader implements Columns {
         return buffer((long) count * bytes);
     }
 
-    /** Returns the next buffer, which must hold at least {@code leastBytes}. */
-    private ByteBuffer buffer(long leastBytes) throws RejectedException {
+    /** Returns the next buffer, which must hold at least {@code minBytes}. */
+    private ByteBuffer buffer(long minBytes) throws RejectedException {
         require(buffers < batch.buffersLength(), "a buffer is missing");
         Buffer buffer = batch.buffers(buffers++);
         long offset = buffer.offset();
         long length = buffer.length();
         require(
-                offset >= used && length >= leastBytes && length <= body.capacity() - offset,
+                offset >= used && length >= minBytes && length <= body.capacity() - offset,
                 "a buffer is too short or out of bounds");
         used = offset + length;
         return slice(body, (int) offset, (int) length);

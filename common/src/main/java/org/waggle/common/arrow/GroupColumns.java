@@ -61,8 +61,8 @@ final class GroupColumns {
         List<Row<T>> rows = new ArrayList<>();
         for (T owner : owners) {
             Group one = group.apply(owner);
-            for (int place = 0; place < Math.max(1, one.size()); place++) {
-                rows.add(new Row<>(owner, one, place));
+            for (int index = 0; index < Math.max(1, one.size()); index++) {
+                rows.add(new Row<>(owner, one, index));
             }
         }
         return rows;

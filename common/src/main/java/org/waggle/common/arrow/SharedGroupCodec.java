@@ -61,11 +61,11 @@ public final class SharedGroupCodec {
      * headers claim.
      *
      * @param ipc bytes as returned by {@link ArrowBatch#ipc}
-     * @param mostGroups maximum number of groups accepted
+     * @param maxGroups maximum number of groups accepted
      * @throws RejectedException if the bytes are malformed or hold too many groups
      */
-    public static List<SharedGroup> decodeForeign(byte[] ipc, int mostGroups) throws RejectedException {
-        return ForeignReader.read(ipc, SCHEMA_BYTES, mostGroups, SharedGroupCodec::read);
+    public static List<SharedGroup> decodeForeign(byte[] ipc, int maxGroups) throws RejectedException {
+        return ForeignReader.read(ipc, SCHEMA_BYTES, maxGroups, SharedGroupCodec::read);
     }
 
     private static List<SharedGroup> own(Columns columns) {

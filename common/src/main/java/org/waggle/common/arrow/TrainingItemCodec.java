@@ -63,11 +63,11 @@ public final class TrainingItemCodec {
             if (item.sequences().isEmpty()) {
                 rows.add(new Row(item, -1, NO_SEQUENCE, SAME_PROMPT));
             }
-            for (int place = 0; place < item.sequences().size(); place++) {
-                TrainingSequence sequence = item.sequences().get(place);
+            for (int index = 0; index < item.sequences().size(); index++) {
+                TrainingSequence sequence = item.sequences().get(index);
                 int[] prompt = sequence.promptTokens();
                 rows.add(new Row(
-                        item, item.samples()[place], sequence, Arrays.equals(prompt, last) ? SAME_PROMPT : prompt));
+                        item, item.samples()[index], sequence, Arrays.equals(prompt, last) ? SAME_PROMPT : prompt));
                 last = prompt;
             }
         }

@@ -227,7 +227,7 @@ public final class CheckpointStore {
     }
 
     /** Deletes every checkpoint after a step, since a run that resumes from it writes new ones. */
-    public void cutAfter(int step) {
+    public void deleteAfter(int step) {
         for (FileStatus status : storage.list(root)) {
             if (step(status).orElse(0) > step) {
                 remove(status.getPath());

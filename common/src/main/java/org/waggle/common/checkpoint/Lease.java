@@ -92,9 +92,9 @@ public final class Lease implements AutoCloseable {
     public static Lease inherit(Storage storage, Path folder, Consumer<String> log, Pause pause) {
         make(storage, folder);
         int newest = newest(storage, folder);
-        long heard = heard(storage, folder, newest);
+        long heartbeat = lastHeartbeat(storage, folder, newest);
         boolean waits = false;
-        while (isPerhapsDead(storage, folder, newest) && heard == heard(storage, folder, newest)) {
+        while (isPerhapsDead(storage, folder, newest) && heartbeat == lastHeartbeat(storage, folder, newest)) {
             if (!waits) {
                 living(storage, folder, newest)
                         .ifPresent(reason -> log.accept(Storage.shown(folder.getParent()) + ": " + reason));
@@ -210,10 +210,10 @@ public final class Lease implements AutoCloseable {
         storage.replace(probe, new byte[0]);
         long now = modified(storage, probe);
         storage.delete(probe);
-        return Duration.ofMillis(Math.max(0, now - heard(storage, folder, epoch)));
+        return Duration.ofMillis(Math.max(0, now - lastHeartbeat(storage, folder, epoch)));
     }
 
-    private static long heard(Storage storage, Path folder, int epoch) {
+    private static long lastHeartbeat(Storage storage, Path folder, int epoch) {
         return Math.max(
                 modified(storage, path(folder, EPOCH, epoch)), modified(storage, path(folder, "heartbeat-", epoch)));
     }

@@ -58,7 +58,7 @@ public final class Ledger {
     }
 
     /** Deletes the ledger files after a step, and discards buffered entries. */
-    public void cutAfter(int step) {
+    public void deleteAfter(int step) {
         pending.clear();
         storage.list(folder).stream()
                 .map(FileStatus::getPath)

@@ -28,7 +28,7 @@ public record RunFolder(Path root) {
      */
     public static RunFolder create(Storage storage, Path root) {
         RunFolder folder = new RunFolder(root);
-        refuseTaken(storage, root);
+        requireUnused(storage, root);
         try {
             if (storage.list(root).stream().map(FileStatus::getPath).anyMatch(RunFolder::isForeign)) {
                 throw RunException.input("Cannot start in %s: it is not empty (choose another --run)", root);
@@ -53,7 +53,7 @@ public record RunFolder(Path root) {
      *
      * @throws RunException of kind {@link FailureKind#INPUT} if it contains one
      */
-    public static void refuseTaken(Storage storage, Path root) {
+    public static void requireUnused(Storage storage, Path root) {
         if (storage.exists(new RunFolder(root).recipe())) {
             throw RunException.input(
                     "Cannot start in %s: it already contains a run (resume it with --resume %s, or choose another"
@@ -86,15 +86,15 @@ public record RunFolder(Path root) {
     }
 
     /** The user's recipe, before defaults were applied. */
-    public Path given() {
+    public Path rawRecipe() {
         return new Path(root, "given.yaml");
     }
 
     /** Returns whether the folder contains a run whose unresolved recipe matches the predicate. */
     public boolean isOf(Storage storage, Predicate<String> given) {
         return storage.exists(recipe())
-                && storage.exists(given())
-                && given.test(new String(storage.read(given()), StandardCharsets.UTF_8));
+                && storage.exists(rawRecipe())
+                && given.test(new String(storage.read(rawRecipe()), StandardCharsets.UTF_8));
     }
 
     /** Returns this folder if it holds no run, else the first unused one of NAME-2, NAME-3, …. */

@@ -8,7 +8,7 @@ import org.waggle.common.data.Split;
 /** Checks that the metrics for the best checkpoint and for early stopping will be measured. */
 record CriterionContradictions(Recipe recipe) {
     /** Returns one sentence for each contradiction. */
-    List<String> found() {
+    List<String> find() {
         List<String> found = new ArrayList<>();
         CheckpointRecipe checkpoints = recipe.checkpoints();
         unknown("checkpoints.best", checkpoints.criterion()).ifPresent(found::add);

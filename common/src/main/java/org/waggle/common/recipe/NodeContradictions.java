@@ -8,9 +8,9 @@ import java.util.TreeSet;
 /** Validates a recipe's nodes against the rest of the recipe. */
 record NodeContradictions(Recipe recipe) {
     /** Returns one message for each conflict. */
-    List<String> found() {
+    List<String> find() {
         List<String> found = new ArrayList<>();
-        recipe.nodes().forEach((name, node) -> found.addAll(found(name, node)));
+        recipe.nodes().forEach((name, node) -> found.addAll(find(name, node)));
         if (recipe.scheduled() instanceof ScheduledRecipe.Series
                 && recipe.nodes().size() > 1) {
             found.add(
@@ -24,7 +24,7 @@ record NodeContradictions(Recipe recipe) {
         return found;
     }
 
-    private List<String> found(String name, NodeRecipe node) {
+    private List<String> find(String name, NodeRecipe node) {
         String key = "nodes." + name;
         List<String> found = new ArrayList<>();
         if (!recipe.models().containsKey(node.model())) {

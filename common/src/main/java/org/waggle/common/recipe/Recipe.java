@@ -126,7 +126,7 @@ public record Recipe(
 
     /** Returns all conflicts between keys, one sentence each; empty for a valid recipe. */
     public List<String> contradictions() {
-        return new RecipeContradictions(this).found();
+        return new RecipeContradictions(this).find();
     }
 
     /** Returns whether completions are multi-turn episodes. */
@@ -155,11 +155,11 @@ public record Recipe(
 
     /** Returns how evaluators handle reward failures: as the phases with rewards do if they agree, else by stopping. */
     public FailedReward failedRewards() {
-        List<FailedReward> said = phases.stream()
+        List<FailedReward> explicit = phases.stream()
                 .flatMap(phase -> phase.failedReward().stream())
                 .distinct()
                 .toList();
-        return said.size() == 1 ? said.get(0) : FailedReward.STOP;
+        return explicit.size() == 1 ? explicit.get(0) : FailedReward.STOP;
     }
 
     /** Returns the name of the run's main model. Others, such as reward models, are trained before it. */
@@ -256,10 +256,10 @@ public record Recipe(
         }
         return parts.size() == 1
                 ? List.of(this)
-                : parts.stream().map(Recipe::measuringWriters).toList();
+                : parts.stream().map(Recipe::withApplicableEvaluators).toList();
     }
 
-    private Recipe measuringWriters() {
+    private Recipe withApplicableEvaluators() {
         return phases.get(0).objective().trainsWriter() ? this : withRewardsAndEvaluators(rewards, Map.of());
     }
 

@@ -8,7 +8,7 @@ import org.waggle.common.spi.Sampler;
 /** Finds the keys of a recipe that contradict each other. */
 record RecipeContradictions(Recipe recipe) {
     /** Returns one sentence for each. */
-    List<String> found() {
+    List<String> find() {
         List<String> found = new ArrayList<>();
         List<String> names = recipe.phases().stream().map(PhaseRecipe::name).toList();
         if (names.stream().distinct().count() < names.size()) {
@@ -23,7 +23,7 @@ record RecipeContradictions(Recipe recipe) {
                 found.addAll(copy.contradictions(key, recipe));
             }
         });
-        found.addAll(new NodeContradictions(recipe).found());
+        found.addAll(new NodeContradictions(recipe).find());
         found.addAll(recipe.rollouts().contradictions(recipe));
         found.addAll(new AuxiliaryGeneration(recipe).contradictions());
         found.addAll(recipe.exchange().contradictions(recipe));
@@ -52,13 +52,13 @@ record RecipeContradictions(Recipe recipe) {
     private List<String> ofEvaluation() {
         List<String> found = new ArrayList<>();
         recipe.evaluators().forEach((key, evaluator) -> {
-            String objection = evaluator.objection(recipe.rewards().keySet());
-            if (!objection.isEmpty()) {
-                found.add("Invalid evaluators.%s: %s".formatted(key, objection));
+            String error = evaluator.objection(recipe.rewards().keySet());
+            if (!error.isEmpty()) {
+                found.add("Invalid evaluators.%s: %s".formatted(key, error));
             }
             evaluator.search().ifPresent(sampler -> found.addAll(ofSearch("evaluators." + key, evaluator, sampler)));
         });
-        found.addAll(new CriterionContradictions(recipe).found());
+        found.addAll(new CriterionContradictions(recipe).find());
         return found;
     }
 

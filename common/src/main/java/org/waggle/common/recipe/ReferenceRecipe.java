@@ -7,13 +7,13 @@ import org.waggle.common.spi.Component;
 /** Selects an objective's reference policy. */
 public sealed interface ReferenceRecipe extends Component {
     /** Returns whether the policy is copied to the reference at the start of this step of the phase, counted from 1. */
-    boolean isTakenAt(int step);
+    boolean isRefreshedAt(int step);
 
     /** No reference policy. */
     @Doc("No reference model, for objectives that need none.")
     record None() implements ReferenceRecipe {
         @Override
-        public boolean isTakenAt(int step) {
+        public boolean isRefreshedAt(int step) {
             return false;
         }
     }
@@ -22,7 +22,7 @@ public sealed interface ReferenceRecipe extends Component {
     @Doc("A frozen copy of the policy from the start of the phase.")
     record Initial() implements ReferenceRecipe {
         @Override
-        public boolean isTakenAt(int step) {
+        public boolean isRefreshedAt(int step) {
             return step == 1;
         }
     }
@@ -37,7 +37,7 @@ public sealed interface ReferenceRecipe extends Component {
         }
 
         @Override
-        public boolean isTakenAt(int step) {
+        public boolean isRefreshedAt(int step) {
             return (step - 1) % everySteps == 0;
         }
     }
@@ -46,7 +46,7 @@ public sealed interface ReferenceRecipe extends Component {
     @Doc("The base model with its adapter disabled. Needs no extra weights in memory.")
     record Base() implements ReferenceRecipe {
         @Override
-        public boolean isTakenAt(int step) {
+        public boolean isRefreshedAt(int step) {
             return false;
         }
     }

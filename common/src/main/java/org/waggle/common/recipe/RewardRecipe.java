@@ -24,9 +24,9 @@ public record RewardRecipe(
     /** Sorts the channels, and checks that the composer accepts them. */
     public RewardRecipe {
         Check.that(!rewards.isEmpty(), "rewards", "{}", "must name at least one reward channel");
-        String objection = composer.objection(rewards.keySet());
-        if (!objection.isEmpty()) {
-            throw new IllegalArgumentException("Invalid composer: " + objection);
+        String error = composer.objection(rewards.keySet());
+        if (!error.isEmpty()) {
+            throw new IllegalArgumentException("Invalid composer: " + error);
         }
         rewards = new TreeMap<>(rewards);
     }

@@ -30,7 +30,7 @@ public final class ChecksummedOutput implements Closeable {
         this.storage = storage;
         this.path = path;
         this.name = name;
-        this.place = storage.place(path);
+        this.place = storage.stagingPath(path);
         this.out = storage.create(place);
     }
 

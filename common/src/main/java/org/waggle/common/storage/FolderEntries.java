@@ -20,14 +20,14 @@ import org.apache.hadoop.fs.RemoteIterator;
 final class FolderEntries {
     private FolderEntries() {}
 
-    static List<FileStatus> some(FileSystem files, Path folder, int most) throws IOException {
+    static List<FileStatus> some(FileSystem files, Path folder, int max) throws IOException {
         List<FileStatus> found = new ArrayList<>();
         try {
             if (files instanceof PlainLocalFileSystem local) {
-                addLocal(local, folder, most, found);
+                addLocal(local, folder, max, found);
             } else {
                 RemoteIterator<FileStatus> entries = files.listStatusIterator(folder);
-                while (found.size() < most && entries.hasNext()) {
+                while (found.size() < max && entries.hasNext()) {
                     found.add(entries.next());
                 }
             }
@@ -39,12 +39,12 @@ final class FolderEntries {
     }
 
     /** Uses NIO, because Hadoop's iterator loads a local folder's entire listing. */
-    private static void addLocal(RawLocalFileSystem files, Path folder, int most, List<FileStatus> found)
+    private static void addLocal(RawLocalFileSystem files, Path folder, int max, List<FileStatus> found)
             throws IOException {
         try (DirectoryStream<java.nio.file.Path> entries =
                 Files.newDirectoryStream(files.pathToFile(folder).toPath())) {
             Iterator<java.nio.file.Path> each = entries.iterator();
-            while (found.size() < most && each.hasNext()) {
+            while (found.size() < max && each.hasNext()) {
                 // This constructor does not parse the name, which may look like a URI.
                 Path name = new Path(null, null, each.next().getFileName().toString());
                 addExisting(files, new Path(folder, name), found);

@@ -29,15 +29,15 @@ public final class GrowingFile extends OutputStream {
     /**
      * Creates or replaces a file.
      *
-     * @param beginning initial content, visible immediately
+     * @param prefix initial content, visible immediately
      */
-    public GrowingFile(Storage storage, Path path, byte[] beginning) {
+    public GrowingFile(Storage storage, Path path, byte[] prefix) {
         this.storage = storage;
         this.path = path;
-        storage.replace(path, beginning);
+        storage.replace(path, prefix);
         out = appended(storage.fileSystem(path), path);
         if (out == null) {
-            waiting.writeBytes(beginning);
+            waiting.writeBytes(prefix);
         }
     }
 

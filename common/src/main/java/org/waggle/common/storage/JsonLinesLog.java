@@ -33,12 +33,12 @@ public final class JsonLinesLog implements Closeable {
      * @param step the last step to keep; lines without a step are kept
      */
     public static JsonLinesLog resume(Storage storage, Path path, int step) {
-        cutAfter(storage, path, step);
+        deleteAfter(storage, path, step);
         return open(storage, path, lines(storage, path));
     }
 
     /** Drops the lines of later steps and any partial line. Does nothing if the file is missing. */
-    public static void cutAfter(Storage storage, Path path, int step) {
+    public static void deleteAfter(Storage storage, Path path, int step) {
         if (storage.exists(path)) {
             StringBuilder kept = new StringBuilder();
             lines(storage, path).stream()

@@ -149,11 +149,11 @@ public final class Storage {
         });
     }
 
-    /** Reads up to {@code most} bytes from the start of a file. */
-    public byte[] read(Path path, int most) {
+    /** Reads up to {@code max} bytes from the start of a file. */
+    public byte[] read(Path path, int max) {
         return reading(path, () -> {
             try (FSDataInputStream in = fileSystem(path).open(path)) {
-                return in.readNBytes(most);
+                return in.readNBytes(max);
             }
         });
     }
@@ -173,11 +173,11 @@ public final class Storage {
     }
 
     /**
-     * Lists up to {@code most} entries of a folder, sorted by name; empty if it does not exist. This bounds memory for
+     * Lists up to {@code max} entries of a folder, sorted by name; empty if it does not exist. This bounds memory for
      * folders that others can fill. The file system determines which entries are omitted.
      */
-    public List<FileStatus> listSome(Path folder, int most) {
-        return reading(folder, () -> FolderEntries.some(fileSystem(folder), folder, most));
+    public List<FileStatus> listSome(Path folder, int max) {
+        return reading(folder, () -> FolderEntries.some(fileSystem(folder), folder, max));
     }
 
     /** Returns a data loss warning if the folder's file system cannot replace files atomically; otherwise empty. */
@@ -290,7 +290,7 @@ public final class Storage {
      * Returns the staging path for an atomic, abortable write. This is the final path if files appear on close and
      * streams can be aborted, and otherwise a temporary path.
      */
-    Path place(Path path) {
+    Path stagingPath(Path path) {
         boolean inPlace = !renamesAtomically(path)
                 && writing(
                         path, () -> fileSystem(path).hasPathCapability(path, CommonPathCapabilities.ABORTABLE_STREAM));

@@ -28,7 +28,7 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     private static final byte[] MAGIC = "WGLSWARM".getBytes(StandardCharsets.US_ASCII);
     private static final int LENGTH_AT = MAGIC.length + Integer.BYTES;
     private static final int FIXED = LENGTH_AT + Long.BYTES + PeerKey.BYTES + Integer.BYTES;
-    private static final int MOST_HEADER_BYTES = 1 << 20;
+    private static final int MAX_HEADER_BYTES = 1 << 20;
 
     /** Encodes and signs a batch file. */
     static byte[] write(Identity identity, BatchHeader header, List<SharedGroup> groups) {
@@ -101,7 +101,7 @@ record BatchFile(PeerKey key, byte[] header, byte[] payload) {
     }
 
     BatchHeader parsedHeader() throws RejectedException {
-        RejectedException.unless(header.length <= MOST_HEADER_BYTES, Rejection.ENVELOPE, "the header is too long");
+        RejectedException.unless(header.length <= MAX_HEADER_BYTES, Rejection.ENVELOPE, "the header is too long");
         return SwarmJson.foreign(header, BatchHeader.class);
     }
 }

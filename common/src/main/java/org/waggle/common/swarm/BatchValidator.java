@@ -24,8 +24,8 @@ import org.waggle.common.spi.Task;
  * @param tasks the receiver's tasks by recipe name; several may share a name
  */
 record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tasks) {
-    private static final int MOST_NAME_BYTES = 256;
-    private static final int MOST_VERIFIER_BYTES = 4096;
+    private static final int MAX_NAME_BYTES = 256;
+    private static final int MAX_VERIFIER_BYTES = 4096;
 
     BatchValidator {
         tasks = Map.copyOf(tasks);
@@ -36,7 +36,7 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
      *
      * @param refusal why it was rejected; null if it is valid
      */
-    record Judged(String id, SharedGroup group, @Nullable RejectedException refusal) {}
+    record CheckedGroup(String id, SharedGroup group, @Nullable RejectedException refusal) {}
 
     /**
      * Decodes and validates a signed file.
@@ -46,7 +46,7 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
      * @return its groups in order, each with its validation result
      * @throws RejectedException if the whole file is rejected; its signer is to blame
      */
-    List<Judged> examine(BatchFile file, OfferName name, long nowMillis) throws RejectedException {
+    List<CheckedGroup> validate(BatchFile file, OfferName name, long nowMillis) throws RejectedException {
         BatchHeader header = file.parsedHeader();
         requireHeader(header, nowMillis);
         RejectedException.unless(
@@ -55,23 +55,23 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
                 SharedGroupCodec.decodeForeign(file.payload(), rules.limits().groups());
         RejectedException.unless(
                 groups.size() == header.groups().size(), Rejection.COUNTS, "it has %d groups".formatted(groups.size()));
-        List<Judged> judged = new ArrayList<>();
+        List<CheckedGroup> judged = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (int index = 0; index < groups.size(); index++) {
             SharedGroup group = groups.get(index);
             String id = GroupHash.id(file.key(), group);
             requireOwn(header, group, id.equals(header.groups().get(index)));
-            judged.add(judged(header.task(), id, group, ids.add(id)));
+            judged.add(validateGroup(header.task(), id, group, ids.add(id)));
         }
         return judged;
     }
 
     private void requireHeader(BatchHeader header, long nowMillis) throws RejectedException {
-        TextCheck.require(header.swarm(), MOST_NAME_BYTES);
-        TextCheck.require(header.run(), MOST_NAME_BYTES);
-        TextCheck.require(header.model(), MOST_NAME_BYTES);
-        TextCheck.require(header.task(), MOST_NAME_BYTES);
-        TextCheck.require(header.verifier(), MOST_VERIFIER_BYTES);
+        TextCheck.require(header.swarm(), MAX_NAME_BYTES);
+        TextCheck.require(header.run(), MAX_NAME_BYTES);
+        TextCheck.require(header.model(), MAX_NAME_BYTES);
+        TextCheck.require(header.task(), MAX_NAME_BYTES);
+        TextCheck.require(header.verifier(), MAX_VERIFIER_BYTES);
         RejectedException.unless(
                 header.swarm().equals(rules.swarm()), Rejection.MISPLACED, "it belongs to another swarm");
         RejectedException.unless(
@@ -102,13 +102,13 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
                 "the header does not match the groups");
     }
 
-    private Judged judged(String task, String id, SharedGroup group, boolean first) {
+    private CheckedGroup validateGroup(String task, String id, SharedGroup group, boolean first) {
         try {
             RejectedException.unless(first, Rejection.REPLAY, "it is duplicated in the file");
             new TextCheck(rules.limits(), rules.needsLogp()).require(group);
-            return new Judged(id, group.about(own(task, group.problem())), null);
+            return new CheckedGroup(id, group.about(own(task, group.problem())), null);
         } catch (RejectedException e) {
-            return new Judged(id, group, e);
+            return new CheckedGroup(id, group, e);
         }
     }
 

@@ -13,7 +13,7 @@ final class FileBackoff {
 
     void add(long name, int round) {
         until.put(name, round + ROUNDS);
-        if (until.size() > SeenSet.MOST) {
+        if (until.size() > SeenSet.MAX_SIZE) {
             Iterator<Long> oldest = until.keySet().iterator();
             oldest.next();
             oldest.remove();

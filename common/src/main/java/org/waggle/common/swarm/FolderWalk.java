@@ -19,23 +19,23 @@ import org.waggle.common.data.Seed;
  *
  * <p>All slots in the time window are equally likely, and a file's slot is a hash of its name. Files thus have equal
  * chances unless their names are crafted, and a crowded slot still gets only one visit. A visit lists the slot and any
- * parent not yet listed. A scan stops after {@link #MOST_LISTINGS} listings, even if slots remain.
+ * parent not yet listed. A scan stops after {@link #MAX_LISTINGS} listings, even if slots remain.
  */
 final class FolderWalk {
     private static final int SLOTS = OfferName.DIGITS * OfferName.DIGITS;
-    private static final int MOST_LISTINGS = 512;
+    private static final int MAX_LISTINGS = 512;
 
     private final SwarmFiles files;
     private final Map<String, Children> folders = new HashMap<>();
     private final long oldestMillis;
     private final long newestMillis;
-    private final int mostGroups;
+    private final int maxGroups;
     private int listings;
     private int names;
 
     FolderWalk(SwarmFiles files, SwarmRules rules, long nowMillis) {
         this.files = files;
-        this.mostGroups = rules.limits().groups();
+        this.maxGroups = rules.limits().groups();
         this.oldestMillis = nowMillis - 1000L * rules.stalenessSeconds();
         this.newestMillis = nowMillis + 1000L * rules.limits().clockSeconds();
     }
@@ -51,9 +51,9 @@ final class FolderWalk {
         int buckets = (int) (newestMillis / OfferName.BUCKET_MILLIS - firstBucket) + 1;
         SeededOrder order = new SeededOrder(buckets * SLOTS, seed.at("slots"));
         List<Offer> offers = new ArrayList<>();
-        while (order.hasNext() && offers.size() < enough && listings < MOST_LISTINGS) {
-            int place = order.next();
-            offers.addAll(slot(firstBucket + place / SLOTS, place % SLOTS, wanted));
+        while (order.hasNext() && offers.size() < enough && listings < MAX_LISTINGS) {
+            int index = order.next();
+            offers.addAll(slot(firstBucket + index / SLOTS, index % SLOTS, wanted));
         }
         return shuffled(offers, seed.at("offers"));
     }
@@ -97,7 +97,7 @@ final class FolderWalk {
     /** A file that claims more groups than the limit is refused once it is read. */
     private Stream<Offer> offers(Path folder, OfferName name, long bytes) {
         String file = new Path(folder, name.text()).toString();
-        return IntStream.range(0, Math.min(name.groups(), mostGroups))
+        return IntStream.range(0, Math.min(name.groups(), maxGroups))
                 .mapToObj(index -> new Offer(file, name, bytes, index));
     }
 
@@ -120,7 +120,7 @@ final class FolderWalk {
         List<FileStatus> found = list(folder.isEmpty() ? files.root() : new Path(files.root(), folder));
         Set<String> names = new HashSet<>();
         found.forEach(status -> names.add(status.getPath().getName()));
-        return new Children(names, found.size() < SwarmFiles.MOST_NAMES);
+        return new Children(names, found.size() < SwarmFiles.MAX_NAMES);
     }
 
     private List<FileStatus> list(Path folder) {

@@ -41,7 +41,7 @@ final class GroupHash {
     }
 
     /** Returns a 64-bit hash of a peer and a content hash. */
-    static long saidBits(String peer, long content) {
+    static long peerContentBits(String peer, long content) {
         return bits(Sha256.digest().digest((peer + "#" + content).getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -68,7 +68,7 @@ record OfferName(long createdMillis, String peer, String node, int round, int gr
     }
 
     /** Returns a 64-bit hash of the file name and a group index. */
-    long place(int index) {
+    long positionHash(int index) {
         return GroupHash.bits(Sha256.digest().digest((text() + "#" + index).getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -14,10 +14,10 @@ import org.waggle.common.data.Rejection;
 /**
  * Reads and validates the files that peers offer.
  *
- * @param memory earlier draws, for detecting replays
+ * @param history earlier draws, for detecting replays
  * @param nowMillis the receiver's time in epoch milliseconds
  */
-record OfferReader(SwarmFiles folder, BatchValidator checks, PeerHistory memory, long nowMillis) {
+record OfferReader(SwarmFiles folder, BatchValidator validator, PeerHistory history, long nowMillis) {
     /** Age after which an incomplete file is rejected instead of skipped. */
     private static final long UNFINISHED_MILLIS = 60_000;
 
@@ -27,42 +27,42 @@ record OfferReader(SwarmFiles folder, BatchValidator checks, PeerHistory memory,
      * @param offers in draw order
      * @param wanted maximum number of groups; the search also stops after more rejections than this
      */
-    DrawResult look(List<Offer> offers, int wanted) {
-        Look look = new Look();
+    DrawResult readValid(List<Offer> offers, int wanted) {
+        Scan scan = new Scan();
         for (Offer offer : offers) {
-            if (look.groups.size() == wanted || look.refused.size() > wanted) {
+            if (scan.groups.size() == wanted || scan.refused.size() > wanted) {
                 break;
             }
-            look.at(offer);
+            scan.at(offer);
         }
-        return new DrawResult(look.groups, look.refused, new DrawResult.Cost(0, 0, look.files.size(), look.bytes));
+        return new DrawResult(scan.groups, scan.refused, new DrawResult.Cost(0, 0, scan.files.size(), scan.bytes));
     }
 
     /** One pass over the offers, which reads each file once. */
-    private final class Look {
-        private final Map<String, List<BatchValidator.Judged>> files = new HashMap<>();
+    private final class Scan {
+        private final Map<String, List<BatchValidator.CheckedGroup>> files = new HashMap<>();
         private final Map<String, String> signers = new HashMap<>();
-        private final Set<Long> said = new HashSet<>();
+        private final Set<Long> peerContents = new HashSet<>();
         private final List<DrawResult.Taken> groups = new ArrayList<>();
         private final List<DrawResult.Refused> refused = new ArrayList<>();
         private long bytes;
 
         void at(Offer offer) {
             if (!files.containsKey(offer.file())) {
-                files.put(offer.file(), judged(offer));
+                files.put(offer.file(), validated(offer));
             }
-            List<BatchValidator.Judged> judged = files.getOrDefault(offer.file(), List.of());
+            List<BatchValidator.CheckedGroup> judged = files.getOrDefault(offer.file(), List.of());
             if (offer.index() < judged.size()) {
                 take(offer, judged.get(offer.index()));
             }
         }
 
-        private void take(Offer offer, BatchValidator.Judged judged) {
+        private void take(Offer offer, BatchValidator.CheckedGroup judged) {
             String peer = signers.getOrDefault(offer.file(), "");
             DrawResult.Source source = new DrawResult.Source(
                     offer.file(), peer, offer.index(), judged.id(), GroupHash.contentBits(judged.group()));
             RejectedException refusal = judged.refusal();
-            if (refusal == null && (memory.knows(source) || !isFirst(source))) {
+            if (refusal == null && (history.knows(source) || !isFirst(source))) {
                 refusal = new RejectedException(Rejection.REPLAY, "it duplicates a group that was already sampled");
             }
             if (refusal == null) {
@@ -76,33 +76,33 @@ record OfferReader(SwarmFiles folder, BatchValidator checks, PeerHistory memory,
          * Returns whether a peer's content is new in this pass. Equal ids imply equal content, so this covers ids too.
          */
         private boolean isFirst(DrawResult.Source source) {
-            return said.add(GroupHash.saidBits(source.peer(), source.content()));
+            return peerContents.add(GroupHash.peerContentBits(source.peer(), source.content()));
         }
 
-        private List<BatchValidator.Judged> judged(Offer offer) {
+        private List<BatchValidator.CheckedGroup> validated(Offer offer) {
             try {
                 Optional<byte[]> read = read(offer);
-                return read.isEmpty() ? List.of() : judged(offer, read.get());
+                return read.isEmpty() ? List.of() : validated(offer, read.get());
             } catch (RejectedException e) {
-                refused.add(refused(offer, signers.getOrDefault(offer.file(), ""), PeerHistory.WHOLE, e));
+                refused.add(refused(offer, signers.getOrDefault(offer.file(), ""), PeerHistory.WHOLE_FILE, e));
                 return List.of();
             }
         }
 
-        private List<BatchValidator.Judged> judged(Offer offer, byte[] read) throws RejectedException {
-            BatchFile file = BatchFile.open(read, checks.trust());
+        private List<BatchValidator.CheckedGroup> validated(Offer offer, byte[] read) throws RejectedException {
+            BatchFile file = BatchFile.open(read, validator.trust());
             signers.put(offer.file(), file.key().fingerprint());
-            return checks.examine(file, offer.name(), nowMillis);
+            return validator.validate(file, offer.name(), nowMillis);
         }
 
         private Optional<byte[]> read(Offer offer) throws RejectedException {
-            int most = checks.rules().limits().fileBytes();
+            int max = validator.rules().limits().fileBytes();
             RejectedException.unless(
-                    offer.bytes() <= most, Rejection.TOO_LARGE, "%d bytes (at most %d)".formatted(offer.bytes(), most));
-            Optional<byte[]> read = folder.read(new Path(offer.file()), most + 1);
+                    offer.bytes() <= max, Rejection.TOO_LARGE, "%d bytes (at most %d)".formatted(offer.bytes(), max));
+            Optional<byte[]> read = folder.read(new Path(offer.file()), max + 1);
             bytes += read.map(found -> found.length).orElse(0);
             RejectedException.unless(
-                    read.map(found -> found.length).orElse(0) <= most,
+                    read.map(found -> found.length).orElse(0) <= max,
                     Rejection.TOO_LARGE,
                     "larger than its listed size");
             boolean isYoung = nowMillis - offer.name().createdMillis() < UNFINISHED_MILLIS;

@@ -24,12 +24,12 @@ public final class PeerFolder implements AutoCloseable {
     static final String LAYOUT = "v1";
 
     /** Minimum number of offers to look for, so that a small swarm is scanned completely. */
-    private static final int LEAST_OFFERS = 64;
+    private static final int MIN_OFFERS = 64;
 
     private final Storage storage;
     private final SwarmRules rules;
     private final Member member;
-    private final BatchValidator checks;
+    private final BatchValidator validator;
     private final InstantSource clock;
     private final SwarmFiles files;
     private final Publisher publisher;
@@ -37,7 +37,7 @@ public final class PeerFolder implements AutoCloseable {
     private final Optional<DrawRecord> replayed;
     private final Quarantine quarantine;
     private final List<String> notices = new ArrayList<>();
-    private final PeerHistory memory;
+    private final PeerHistory history;
     private boolean isClockChecked;
 
     private PeerFolder(
@@ -51,7 +51,7 @@ public final class PeerFolder implements AutoCloseable {
         this.rules = rules;
         this.member = member;
         this.clock = clock;
-        this.checks = new BatchValidator(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
+        this.validator = new BatchValidator(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
         this.files =
                 new SwarmFiles(storage, new Path(new Path(storage.qualified(rules.path()), rules.swarm()), LAYOUT));
         this.publisher = new Publisher(storage, files.root(), rules, member);
@@ -61,7 +61,7 @@ public final class PeerFolder implements AutoCloseable {
                 : Optional.of(DrawRecord.read(
                         storage, new Path(storage.qualified(rules.replay()), exchange.getName()), member.node()));
         this.quarantine = new Quarantine(files, new Path(exchange, "quarantine"), rules.limits());
-        this.memory = new PeerHistory(new Reputations(rules.mute(), member.peer()));
+        this.history = new PeerHistory(new Reputations(rules.mute(), member.peer()));
     }
 
     /**
@@ -94,7 +94,7 @@ public final class PeerFolder implements AutoCloseable {
      * @return this folder
      */
     public PeerFolder after(int finished) {
-        record.receipts(finished).forEach((round, receipt) -> memory.add(round, receipt, line -> {}));
+        record.receipts(finished).forEach((round, receipt) -> history.add(round, receipt, line -> {}));
         return this;
     }
 
@@ -148,9 +148,9 @@ public final class PeerFolder implements AutoCloseable {
             DrawResult[] drawn = {DrawResult.NONE};
             reachable("fetch", () -> {
                 Walk walk = walk(round, seed, wanted);
-                DrawResult look = new OfferReader(files, checks, memory, clock.millis()).look(walk.offers(), wanted);
+                DrawResult result = new OfferReader(files, validator, history, clock.millis()).readValid(walk.offers(), wanted);
                 drawn[0] = new DrawResult(
-                        look.groups(), look.refused(), look.cost().plus(walk.cost()));
+                        result.groups(), result.refused(), result.cost().plus(walk.cost()));
             });
             return drawn[0];
         });
@@ -168,8 +168,8 @@ public final class PeerFolder implements AutoCloseable {
             record.addDrawn(round, receipt);
             receipt.refused().forEach(quarantine::keep);
         }
-        int duplicates = memory.add(round, receipt, lines::add);
-        return new Settled(lines, receipt.rejected(), duplicates, memory.standings.muted(round), drawn.cost());
+        int duplicates = history.add(round, receipt, lines::add);
+        return new Settled(lines, receipt.rejected(), duplicates, history.reputations.muted(round), drawn.cost());
     }
 
     /**
@@ -210,7 +210,7 @@ public final class PeerFolder implements AutoCloseable {
 
     private Walk walk(int round, Seed seed, int wanted) {
         FolderWalk walk = new FolderWalk(files, rules, clock.millis());
-        int enough = (int) Math.min(Integer.MAX_VALUE, Math.max(LEAST_OFFERS, 4L * wanted));
+        int enough = (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_OFFERS, 4L * wanted));
         List<Offer> offers = walk.offers(seed, offer -> isWanted(offer, round), enough);
         return new Walk(offers, new DrawResult.Cost(walk.listings(), walk.names(), 0, 0));
     }
@@ -218,9 +218,9 @@ public final class PeerFolder implements AutoCloseable {
     private boolean isWanted(Offer offer, int round) {
         OfferName name = offer.name();
         return !record.hasPublished(name)
-                && checks.trust().includes(name.peer())
-                && !memory.standings.isMuted(name.peer(), round)
-                && !memory.knows(offer, round);
+                && validator.trust().includes(name.peer())
+                && !history.reputations.isMuted(name.peer(), round)
+                && !history.knows(offer, round);
     }
 
     /**

@@ -107,7 +107,7 @@ final class Publisher {
     private void cleanBuckets(long nowMillis) {
         long oldest = (nowMillis - EXPIRED_MILLIS) / OfferName.BUCKET_MILLIS;
         try {
-            storage.listSome(swarm, SwarmFiles.MOST_NAMES).stream()
+            storage.listSome(swarm, SwarmFiles.MAX_NAMES).stream()
                     .map(FileStatus::getPath)
                     .filter(bucket -> bucket.getName().matches("\\d{1,12}"))
                     .filter(bucket -> Long.parseLong(bucket.getName()) < oldest)

@@ -42,7 +42,7 @@ record Reputation(int usable, int refused, int benefits, double benefit, int mut
     }
 
     /** Resets the counters that have collected enough observations without causing a mute. */
-    Reputation judged(MuteRecipe mute) {
+    Reputation withFullCountersReset(MuteRecipe mute) {
         boolean isLong = usable + refused >= 2 * mute.after();
         boolean isMeasured = benefits >= mute.after();
         return new Reputation(

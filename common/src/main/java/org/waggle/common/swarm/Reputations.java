@@ -8,11 +8,11 @@ import java.util.function.UnaryOperator;
 
 /** Tracks peers' reputations and mutes. The table is bounded, because anyone can generate new keys. */
 final class Reputations {
-    private static final int MOST = 4096;
+    private static final int MAX_PEERS = 4096;
 
     private final MuteRecipe mute;
     private final String own;
-    private final Map<String, Reputation> standings = new TreeMap<>();
+    private final Map<String, Reputation> reputations = new TreeMap<>();
 
     /**
      * Creates an empty table.
@@ -25,13 +25,13 @@ final class Reputations {
     }
 
     boolean isMuted(String peer, int round) {
-        return standing(peer).mutedUntil() > round;
+        return reputation(peer).mutedUntil() > round;
     }
 
     /** Returns the number of muted peers. */
     int muted(int round) {
-        return (int) standings.values().stream()
-                .filter(standing -> standing.mutedUntil() > round)
+        return (int) reputations.values().stream()
+                .filter(reputation -> reputation.mutedUntil() > round)
                 .count();
     }
 
@@ -40,25 +40,25 @@ final class Reputations {
         if (peer.equals(own)) {
             return Optional.empty();
         }
-        Reputation changed = change.apply(standing(peer));
+        Reputation changed = change.apply(reputation(peer));
         Optional<String> harm = isMuted(peer, round) ? Optional.empty() : changed.harm(mute);
         int until = round + 1 + mute.rounds();
-        standings.put(peer, harm.isPresent() ? changed.muted(until) : changed.judged(mute));
+        reputations.put(peer, harm.isPresent() ? changed.muted(until) : changed.withFullCountersReset(mute));
         forget(peer);
         return harm.map(why -> "Peer %s is ignored until round %d: %s".formatted(peer, until, why));
     }
 
-    private Reputation standing(String peer) {
-        return standings.getOrDefault(peer, Reputation.NEW);
+    private Reputation reputation(String peer) {
+        return reputations.getOrDefault(peer, Reputation.NEW);
     }
 
     private void forget(String newest) {
-        if (standings.size() > MOST) {
-            standings.keySet().stream()
+        if (reputations.size() > MAX_PEERS) {
+            reputations.keySet().stream()
                     .filter(peer -> !peer.equals(newest))
-                    .min(Comparator.comparingInt((String peer) -> standing(peer).mutedUntil())
+                    .min(Comparator.comparingInt((String peer) -> reputation(peer).mutedUntil())
                             .thenComparing(Comparator.naturalOrder()))
-                    .ifPresent(standings::remove);
+                    .ifPresent(reputations::remove);
         }
     }
 }

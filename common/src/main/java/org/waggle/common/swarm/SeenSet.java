@@ -5,14 +5,14 @@ import java.util.LinkedHashSet;
 
 /** A bounded set of 64-bit hashes, which evicts the oldest entry. */
 final class SeenSet {
-    static final int MOST = 50_000;
+    static final int MAX_SIZE = 50_000;
 
     private final LinkedHashSet<Long> names = new LinkedHashSet<>();
 
     /** Adds a hash; returns false if it was already present. */
     boolean add(long name) {
         boolean isNew = names.add(name);
-        if (names.size() > MOST) {
+        if (names.size() > MAX_SIZE) {
             Iterator<Long> oldest = names.iterator();
             oldest.next();
             oldest.remove();

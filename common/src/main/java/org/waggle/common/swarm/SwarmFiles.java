@@ -13,16 +13,16 @@ import org.waggle.common.storage.Storage;
 /** Reads a swarm's folder. An unreadable entry does not affect the others; only an unreachable root is an error. */
 record SwarmFiles(Storage storage, Path root) {
     /** Maximum entries per listing. With 10,000 peers and a round every five seconds, a slot has 600. */
-    static final int MOST_NAMES = 4096;
+    static final int MAX_NAMES = 4096;
 
     /**
-     * Lists up to {@link #MOST_NAMES} entries of a folder; empty if it is missing or unreadable.
+     * Lists up to {@link #MAX_NAMES} entries of a folder; empty if it is missing or unreadable.
      *
      * @throws RunException if the swarm's folder can't be reached
      */
     List<FileStatus> list(Path folder) {
         try {
-            return storage.listSome(folder, MOST_NAMES);
+            return storage.listSome(folder, MAX_NAMES);
         } catch (RunException e) {
             requireReachable(folder, e);
             return List.of();
@@ -30,15 +30,15 @@ record SwarmFiles(Storage storage, Path root) {
     }
 
     /**
-     * Reads up to {@code most} bytes of a file. Returns empty if it is missing, empty or a pipe, which would block
+     * Reads up to {@code max} bytes of a file. Returns empty if it is missing, empty or a pipe, which would block
      * forever.
      *
      * @throws RejectedException if the file is unreadable
      * @throws RunException if the swarm's folder can't be reached
      */
-    Optional<byte[]> read(Path file, int most) throws RejectedException {
+    Optional<byte[]> read(Path file, int max) throws RejectedException {
         try {
-            return storage.length(file) > 0 ? Optional.of(storage.read(file, most)) : Optional.empty();
+            return storage.length(file) > 0 ? Optional.of(storage.read(file, max)) : Optional.empty();
         } catch (RunException e) {
             if (e.kind() == FailureKind.INPUT) {
                 return Optional.empty();

@@ -17,7 +17,7 @@ import org.waggle.common.data.SharedGroup.SharedCompletion;
  * @param logpWanted whether the sender's log-probabilities are required
  */
 record TextCheck(PeerLimits limits, boolean logpWanted) {
-    private static final int MOST_EXTRA = 64;
+    private static final int MAX_EXTRA = 64;
 
     void require(SharedGroup group) throws RejectedException {
         int completions = group.completions().size();
@@ -26,7 +26,7 @@ record TextCheck(PeerLimits limits, boolean logpWanted) {
                 Rejection.COUNTS,
                 "%d completions (at most %d)".formatted(completions, limits.completions()));
         RejectedException.unless(
-                group.problem().extra().size() <= MOST_EXTRA, Rejection.COUNTS, "too many extra values");
+                group.problem().extra().size() <= MAX_EXTRA, Rejection.COUNTS, "too many extra values");
         for (String text : texts(group)) {
             require(text, limits.textBytes());
         }
@@ -45,10 +45,10 @@ record TextCheck(PeerLimits limits, boolean logpWanted) {
     }
 
     /** Refuses a text that is too long, or has control characters: they would reach logs and terminals. */
-    static void require(String text, int mostBytes) throws RejectedException {
+    static void require(String text, int maxBytes) throws RejectedException {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         RejectedException.unless(
-                bytes <= mostBytes, Rejection.LENGTH, "a text of %d bytes (at most %d)".formatted(bytes, mostBytes));
+                bytes <= maxBytes, Rejection.LENGTH, "a text of %d bytes (at most %d)".formatted(bytes, maxBytes));
         RejectedException.unless(
                 text.chars().noneMatch(TextCheck::isControl), Rejection.CONTROL, "a text has control characters");
     }

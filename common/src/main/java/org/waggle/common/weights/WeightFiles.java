@@ -170,10 +170,10 @@ public final class WeightFiles implements Closeable {
         SafetensorsFile file = file(tensor);
         SafetensorsFile.Entry entry = entry(tensor);
         int width = entry.spec().dtype().bytes();
-        int most = CHUNK_BYTES / width;
-        ByteBuffer chunk = ByteBuffer.allocate(Math.min(most, to - from) * width);
-        for (int at = from; at < to; at += most) {
-            chunk.clear().limit(Math.min(most, to - at) * width);
+        int max = CHUNK_BYTES / width;
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(max, to - from) * width);
+        for (int at = from; at < to; at += max) {
+            chunk.clear().limit(Math.min(max, to - at) * width);
             file.read(entry.begin() + (first + at - from) * width, chunk);
             Widening.widen(entry.spec().dtype(), chunk.flip(), target, at);
         }

@@ -237,7 +237,7 @@ class CheckpointStoreTest {
         save(20);
         save(30);
 
-        store.cutAfter(10);
+        store.deleteAfter(10);
 
         assertThat(local.toFile().list()).containsExactly("step-000010");
     }

@@ -67,7 +67,7 @@ class JsonLinesLogTest {
     @Test
     void aMissingLogHasNoLines() {
         assertThat(JsonLinesLog.lines(storage, path)).isEmpty();
-        JsonLinesLog.cutAfter(storage, path, 3);
+        JsonLinesLog.deleteAfter(storage, path, 3);
         assertThat(file).doesNotExist();
     }
 
@@ -95,7 +95,7 @@ class JsonLinesLogTest {
         ledger.add(third);
 
         assertThat(ledger.entries()).containsExactly(first, second, third);
-        ledger.cutAfter(3);
+        ledger.deleteAfter(3);
         ledger.write(4);
 
         assertThat(ledger.entries()).containsExactly(first, second);

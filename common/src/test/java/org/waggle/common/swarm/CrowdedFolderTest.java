@@ -129,16 +129,16 @@ class CrowdedFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             Path root = Path.of(meeting.swarm().toUri().getPath());
-            for (int i = 0; i < SwarmFiles.MOST_NAMES; i++) {
+            for (int i = 0; i < SwarmFiles.MAX_NAMES; i++) {
                 Files.createDirectory(root.resolve("0-" + i));
             }
             bob.publish(1, Meeting.groups(1, 0, 2));
 
             assertThat(new SwarmFiles(meeting.storage, meeting.swarm()).list(meeting.swarm()))
-                    .hasSize(SwarmFiles.MOST_NAMES);
+                    .hasSize(SwarmFiles.MAX_NAMES);
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
-            assertThat(drawn.cost().names()).isLessThan(SwarmFiles.MOST_NAMES + 50);
+            assertThat(drawn.cost().names()).isLessThan(SwarmFiles.MAX_NAMES + 50);
         }
     }
 

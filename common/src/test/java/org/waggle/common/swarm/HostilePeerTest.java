@@ -325,7 +325,7 @@ class HostilePeerTest {
 
     private Rejection reason(byte[] file, OfferName name) {
         try {
-            meeting.checks().examine(BatchFile.open(file, meeting.checks().trust()), name, meeting.nowMillis);
+            meeting.checks().validate(BatchFile.open(file, meeting.checks().trust()), name, meeting.nowMillis);
             throw new AssertionError("not refused");
         } catch (org.waggle.common.data.RejectedException e) {
             return e.reason();

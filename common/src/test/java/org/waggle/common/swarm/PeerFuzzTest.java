@@ -86,10 +86,10 @@ class PeerFuzzTest {
     private @Nullable Rejection refusal(byte[] bytes, int change) {
         OfferName name =
                 meeting.header("eve", groups).name(meeting.identity("eve").key());
-        BatchValidator checks = meeting.checks();
+        BatchValidator validator = meeting.checks();
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
-            checks.examine(BatchFile.open(bytes, checks.trust()), name, meeting.nowMillis);
+            validator.validate(BatchFile.open(bytes, validator.trust()), name, meeting.nowMillis);
             return null;
         } catch (RejectedException e) {
             reasons.add(e.reason());

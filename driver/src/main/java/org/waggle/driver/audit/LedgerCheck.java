@@ -26,7 +26,7 @@ final class LedgerCheck {
 
     static List<AuditFinding> of(RunHistory history) {
         LedgerCheck check = new LedgerCheck(history);
-        check.places();
+        check.checkFileRanges();
         check.uniqueness();
         check.versions();
         return check.findings;
@@ -36,7 +36,7 @@ final class LedgerCheck {
         return "ledger/step-%06d.jsonl".formatted(step);
     }
 
-    private void places() {
+    private void checkFileRanges() {
         int before = 0;
         for (var file : history.ledger().headMap(history.lastStep() + 1).entrySet()) {
             int from = before;

@@ -99,7 +99,7 @@ public record BenchWork(int groups, int samples, int completionTokens, GradientW
 
     static int[] ids(int first, int count, int vocabulary) {
         return IntStream.range(0, count)
-                .map(place -> (31 * first + 7 * place) % vocabulary)
+                .map(index -> (31 * first + 7 * index) % vocabulary)
                 .toArray();
     }
 }

@@ -105,35 +105,35 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
     }
 
     private Policies step(UpdateStage updates, Policies policies) {
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         double[] rates = {optimizer.learningRate()};
-        ShardUpdate update = ShardUpdate.of(List.of(optimizer), rates, List.of(1.0), cut, context.specs(), 0);
+        ShardUpdate update = ShardUpdate.of(List.of(optimizer), rates, List.of(1.0), layout, context.specs(), 0);
         try (GradientStage.Gradient gradient =
-                new GradientStage(context).reduce(policies, handover -> parts(cut, handover))) {
+                new GradientStage(context).reduce(policies, transfer -> parts(layout, transfer))) {
             return updates.run(update, gradient, policies);
         }
     }
 
-    private JavaRDD<Tuple2<Integer, GradientShard>> parts(ShardLayout cut, LocalGradientTransfer handover) {
+    private JavaRDD<Tuple2<Integer, GradientShard>> parts(ShardLayout layout, LocalGradientTransfer transfer) {
         GradientTransport transport = context.engine().gradientTransport();
-        return lanes().flatMap(lane -> lane(lane, cut, transport, handover));
+        return lanes().flatMap(lane -> lane(lane, layout, transport, transfer));
     }
 
     private static Iterator<Tuple2<Integer, GradientShard>> lane(
-            int lane, ShardLayout cut, GradientTransport transport, LocalGradientTransfer handover) {
+            int lane, ShardLayout layout, GradientTransport transport, LocalGradientTransfer transfer) {
         // Serialization only reads a gradient, so an executor needs just one, whichever lanes it gets.
         FloatBuffer values = GRADIENTS.computeIfAbsent(
-                handover.equals(LocalGradientTransfer.TRAVELLING) ? 0 : lane, of -> gradient(cut));
-        return cut.shardsOf(0)
+                transfer.equals(LocalGradientTransfer.SERIALIZED) ? 0 : lane, of -> gradient(layout));
+        return layout.shardsOf(0)
                 .map(shard -> new Tuple2<>(
                         shard,
-                        handover.leave(
-                                shard, part(lane, values.slice((int) cut.from(shard), cut.length(shard)), transport))))
+                        transfer.leave(
+                                shard, part(lane, values.slice((int) layout.from(shard), layout.length(shard)), transport))))
                 .iterator();
     }
 
-    private static FloatBuffer gradient(ShardLayout cut) {
-        long size = cut.shardsOf(0).mapToLong(cut::length).sum();
+    private static FloatBuffer gradient(ShardLayout layout) {
+        long size = layout.shardsOf(0).mapToLong(layout::length).sum();
         FloatBuffer values = ByteBuffer.allocateDirect(Math.toIntExact(size * Float.BYTES))
                 .order(ByteOrder.nativeOrder())
                 .asFloatBuffer();

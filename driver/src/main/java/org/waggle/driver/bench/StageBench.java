@@ -25,7 +25,7 @@ import org.waggle.executor.policy.OpenPolicy;
 public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes, BenchWork work) {
     private static final int SEQUENCES = 32;
     private static final int TRAINED = 512;
-    private static final List<Integer> SEQUENCES_OF_A_GPU = List.of(64, 256, 1024);
+    private static final List<Integer> SEQUENCES_PER_GPU = List.of(64, 256, 1024);
     private static final int TRAINED_BY_A_GPU = 8192;
     private static final int PASSES = 3;
     private static final double TARGET = 0.7;
@@ -47,7 +47,7 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
         if (lanes == 1 && settings.precision() == Precision.FLOAT32) {
             rows.accept(BenchRow.limit("memory, copied", engine.memory() / GIGA, "GB/s"));
         }
-        for (int sequences : settings.gpu().isPresent() ? SEQUENCES_OF_A_GPU : List.of(SEQUENCES / lanes)) {
+        for (int sequences : settings.gpu().isPresent() ? SEQUENCES_PER_GPU : List.of(SEQUENCES / lanes)) {
             decode(engine, timer, sequences, rows);
         }
         int trained = settings.gpu().isPresent() ? TRAINED_BY_A_GPU : TRAINED;

@@ -51,11 +51,11 @@ record Axis(double low, double high, double step) {
         return (value - low) / (high - low);
     }
 
-    /** The smallest of 1, 2, 2.5, 5 times a power of ten that is at least {@code least}. */
-    private static double step(double least) {
-        double power = Math.pow(10, Math.floor(Math.log10(least)));
+    /** The smallest of 1, 2, 2.5, 5 times a power of ten that is at least {@code min}. */
+    private static double step(double min) {
+        double power = Math.pow(10, Math.floor(Math.log10(min)));
         return DoubleStream.of(1, 2, 2.5, 5, 10)
-                        .filter(factor -> factor * power >= least * (1 - 1e-9))
+                        .filter(factor -> factor * power >= min * (1 - 1e-9))
                         .findFirst()
                         .orElse(10)
                 * power;

@@ -21,10 +21,10 @@ public final class ChartPainter {
         Frame frame = frame(chart, series);
         Svg svg = new Svg();
         frame.draw(svg, chart);
-        for (int place = 0; place < series.size(); place++) {
-            new Curve(frame, series.get(place), colour(place)).draw(svg);
+        for (int index = 0; index < series.size(); index++) {
+            new Curve(frame, series.get(index), colour(index)).draw(svg);
         }
-        frame.tips(svg, places(series), place -> tip(chart, series, places(series)[place]));
+        frame.tips(svg, xValues(series), index -> tip(chart, series, xValues(series)[index]));
         return figure(chart, svg.close(), "line");
     }
 
@@ -36,18 +36,18 @@ public final class ChartPainter {
         double[] floor = new double[parts.get(0).x().length];
         for (ChartSeries part : parts) {
             double[] ceiling = Arrays.copyOf(floor, floor.length);
-            Arrays.setAll(ceiling, place -> ceiling[place] + finite(part.y()[place]));
+            Arrays.setAll(ceiling, index -> ceiling[index] + finite(part.y()[index]));
             areas.add(new ChartSeries(part.label(), ChartSeries.Style.LINE, part.x(), ceiling, floor, ceiling));
             floor = ceiling;
         }
         Frame frame = frame(chart, areas);
         Svg svg = new Svg();
         frame.draw(svg, chart);
-        for (int place = 0; place < areas.size(); place++) {
-            new Curve(frame, areas.get(place), "area " + colour(place)).draw(svg);
+        for (int index = 0; index < areas.size(); index++) {
+            new Curve(frame, areas.get(index), "area " + colour(index)).draw(svg);
         }
-        double[] places = places(areas);
-        frame.tips(svg, places, place -> tip(chart, parts, places[place]));
+        double[] places = xValues(areas);
+        frame.tips(svg, places, index -> tip(chart, parts, places[index]));
         return figure(chart, svg.close(), "area");
     }
 
@@ -62,7 +62,7 @@ public final class ChartPainter {
         return new Frame(x, y);
     }
 
-    private static double[] places(List<ChartSeries> series) {
+    private static double[] xValues(List<ChartSeries> series) {
         return series.stream()
                 .flatMapToDouble(one -> Arrays.stream(one.x()))
                 .sorted()
@@ -73,8 +73,8 @@ public final class ChartPainter {
     private static String tip(Chart chart, List<ChartSeries> series, double x) {
         String values = series.stream()
                 .flatMap(one -> IntStream.range(0, one.x().length)
-                        .filter(place -> one.x()[place] == x)
-                        .mapToObj(place -> "\n" + one.label() + ": " + NumberText.compact(one.y()[place])))
+                        .filter(index -> one.x()[index] == x)
+                        .mapToObj(index -> "\n" + one.label() + ": " + NumberText.compact(one.y()[index])))
                 .collect(Collectors.joining());
         return chart.x() + " " + NumberText.grouped(x) + values;
     }
@@ -83,21 +83,21 @@ public final class ChartPainter {
         String legend = chart.series().size() < 2 && key.equals("line")
                 ? ""
                 : IntStream.range(0, chart.series().size())
-                        .mapToObj(place -> "<li><svg class=\"key\" viewBox=\"0 0 24 10\" aria-hidden=\"true\">"
+                        .mapToObj(index -> "<li><svg class=\"key\" viewBox=\"0 0 24 10\" aria-hidden=\"true\">"
                                 + "<path class=\"%s %s\" d=\"M1 5H23\"/></svg>%s</li>"
                                         .formatted(
                                                 key,
-                                                colour(place),
+                                                colour(index),
                                                 Markup.escape(chart.series()
-                                                        .get(place)
+                                                        .get(index)
                                                         .label())))
                         .collect(Collectors.joining("", "<ul class=\"legend\">", "</ul>"));
         return "<figure>\n<figcaption>%s</figcaption>%s\n%s</figure>\n"
                 .formatted(Markup.escape(chart.title()), legend, svg);
     }
 
-    private static String colour(int place) {
-        return "c" + (place % COLOURS + 1);
+    private static String colour(int index) {
+        return "c" + (index % COLOURS + 1);
     }
 
     private static double finite(double value) {

@@ -53,7 +53,7 @@ public record ChartSeries(String label, Style style, double[] x, double[] y, dou
 
     private static double[] sum(double[] y, double[] error, int sign) {
         double[] sum = Arrays.copyOf(y, y.length);
-        Arrays.setAll(sum, place -> y[place] + sign * error[place]);
+        Arrays.setAll(sum, index -> y[index] + sign * error[index]);
         return sum;
     }
 }

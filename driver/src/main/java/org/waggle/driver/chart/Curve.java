@@ -24,9 +24,9 @@ record Curve(Frame frame, ChartSeries series, String colour) {
     private String line() {
         StringBuilder path = new StringBuilder();
         boolean pen = false;
-        for (int place = 0; place < series.x().length; place++) {
-            if (Double.isFinite(series.y()[place])) {
-                path.append(pen ? 'L' : 'M').append(frame.point(series.x()[place], series.y()[place]));
+        for (int index = 0; index < series.x().length; index++) {
+            if (Double.isFinite(series.y()[index])) {
+                path.append(pen ? 'L' : 'M').append(frame.point(series.x()[index], series.y()[index]));
                 pen = true;
             } else {
                 pen = false;
@@ -39,9 +39,9 @@ record Curve(Frame frame, ChartSeries series, String colour) {
     private String band() {
         StringBuilder path = new StringBuilder();
         List<Integer> stretch = new ArrayList<>();
-        for (int place = 0; place < series.x().length; place++) {
-            if (Double.isFinite(series.low()[place]) && Double.isFinite(series.high()[place])) {
-                stretch.add(place);
+        for (int index = 0; index < series.x().length; index++) {
+            if (Double.isFinite(series.low()[index]) && Double.isFinite(series.high()[index])) {
+                stretch.add(index);
             } else {
                 outline(path, stretch);
                 stretch.clear();
@@ -62,22 +62,22 @@ record Curve(Frame frame, ChartSeries series, String colour) {
         path.append('Z');
     }
 
-    private void append(StringBuilder path, List<Integer> places, double[] ends, char first) {
+    private void append(StringBuilder path, List<Integer> indices, double[] ends, char first) {
         char pen = first;
-        for (int place : places) {
-            path.append(pen).append(frame.point(series.x()[place], ends[place]));
+        for (int index : indices) {
+            path.append(pen).append(frame.point(series.x()[index], ends[index]));
             pen = 'L';
         }
     }
 
     private void markers(Svg svg) {
-        for (int place = 0; place < series.x().length; place++) {
-            if (Double.isFinite(series.y()[place])) {
-                double across = frame.acrossOf(series.x()[place]);
+        for (int index = 0; index < series.x().length; index++) {
+            if (Double.isFinite(series.y()[index])) {
+                double across = frame.acrossOf(series.x()[index]);
                 if (series.hasSpread()) {
-                    errorBar(svg, across, frame.downOf(series.low()[place]), frame.downOf(series.high()[place]));
+                    errorBar(svg, across, frame.downOf(series.low()[index]), frame.downOf(series.high()[index]));
                 }
-                svg.dot("dot " + colour, across, frame.downOf(series.y()[place]));
+                svg.dot("dot " + colour, across, frame.downOf(series.y()[index]));
             }
         }
     }

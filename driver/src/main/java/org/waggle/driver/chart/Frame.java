@@ -50,10 +50,10 @@ record Frame(Axis x, Axis y) {
 
     /** Draws the marks; a label that would run into the next mark is left out. */
     private void marks(Svg svg, List<Chart.Mark> marks) {
-        for (int place = 0; place < marks.size(); place++) {
-            Chart.Mark mark = marks.get(place);
+        for (int index = 0; index < marks.size(); index++) {
+            Chart.Mark mark = marks.get(index);
             double from = acrossOf(Math.max(mark.x(), x.low()));
-            double to = place + 1 < marks.size() ? acrossOf(marks.get(place + 1).x()) : WIDTH - RIGHT;
+            double to = index + 1 < marks.size() ? acrossOf(marks.get(index + 1).x()) : WIDTH - RIGHT;
             if (mark.x() > x.low()) {
                 svg.line("mark", from, TOP - 14, from, HEIGHT - BOTTOM);
             }
@@ -65,10 +65,10 @@ record Frame(Axis x, Axis y) {
 
     /** Draws a tooltip area around each x value. */
     void tips(Svg svg, double[] places, IntFunction<String> words) {
-        for (int place = 0; place < places.length; place++) {
-            double from = place == 0 ? LEFT : acrossOf((places[place - 1] + places[place]) / 2);
-            double to = place + 1 == places.length ? WIDTH - RIGHT : acrossOf((places[place] + places[place + 1]) / 2);
-            svg.tip(from, TOP, to - from, HEIGHT - TOP - BOTTOM, words.apply(place));
+        for (int index = 0; index < places.length; index++) {
+            double from = index == 0 ? LEFT : acrossOf((places[index - 1] + places[index]) / 2);
+            double to = index + 1 == places.length ? WIDTH - RIGHT : acrossOf((places[index] + places[index + 1]) / 2);
+            svg.tip(from, TOP, to - from, HEIGHT - TOP - BOTTOM, words.apply(index));
         }
     }
 }

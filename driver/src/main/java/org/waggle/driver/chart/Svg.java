@@ -12,22 +12,22 @@ final class Svg {
                 width, height, Markup.escape(label));
     }
 
-    void line(String look, double x1, double y1, double x2, double y2) {
-        add("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>\n", look, x1, y1, x2, y2);
+    void line(String style, double x1, double y1, double x2, double y2) {
+        add("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>\n", style, x1, y1, x2, y2);
     }
 
-    void path(String look, String data) {
+    void path(String style, String data) {
         if (!data.isEmpty()) {
-            add("<path class=\"%s\" d=\"%s\"/>\n", look, data);
+            add("<path class=\"%s\" d=\"%s\"/>\n", style, data);
         }
     }
 
-    void dot(String look, double x, double y) {
-        add("<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"3\"/>\n", look, x, y);
+    void dot(String style, double x, double y) {
+        add("<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"3\"/>\n", style, x, y);
     }
 
-    void words(String look, double x, double y, String words) {
-        add("<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", look, x, y, Markup.escape(words));
+    void words(String style, double x, double y, String words) {
+        add("<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", style, x, y, Markup.escape(words));
     }
 
     void upwards(double x, double y, String words) {

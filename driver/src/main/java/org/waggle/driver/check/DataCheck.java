@@ -92,7 +92,7 @@ public final class DataCheck implements AutoCloseable {
             }
         }
         Stream.of(
-                        TemplateDateHint.told(opened, models),
+                        TemplateDateHint.message(opened, models),
                         EvaluationStage.fewer(opened),
                         RewardHacking.hint(opened),
                         GuidedTraining.hint(opened))

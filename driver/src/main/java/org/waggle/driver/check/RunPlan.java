@@ -63,14 +63,14 @@ public final class RunPlan {
     }
 
     /** Tests the compute precision and batch invariance on this machine, and returns a line for each. */
-    public static String processor(Recipe recipe, Storage storage) {
+    public static String hardwareChecks(Recipe recipe, Storage storage) {
         ModelSpec model = Models.ofNodes(recipe, storage).get(0).spec();
         EngineRecipe engine = recipe.engine();
         String type = engine.precision().name().toLowerCase(Locale.ROOT);
         return "# precision     %s\n# sampling      %s\n"
                 .formatted(
-                        tried(() -> PrecisionStage.here(engine), type),
-                        tried(
+                        runCheck(() -> PrecisionStage.here(engine), type),
+                        runCheck(
                                 () -> BatchInvarianceStage.here(model.modality(), model.adapter(), engine),
                                 model.modality().reproducibility()));
     }
@@ -87,7 +87,7 @@ public final class RunPlan {
     /**
      * Runs a hardware test. Missing resources are no error: a recipe may be checked on a machine that cannot run it.
      */
-    private static String tried(Supplier<String> test, String good) {
+    private static String runCheck(Supplier<String> test, String good) {
         try {
             String warning = test.get();
             return warning.isEmpty() ? good : warning;

@@ -34,11 +34,11 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
-        return told(failure, command.getErr());
+        return report(failure, command.getErr());
     }
 
     /** Prints an exception or error, and returns its exit code. */
-    int told(Throwable failure, PrintWriter err) {
+    int report(Throwable failure, PrintWriter err) {
         boolean stacktrace = stacktraces.getAsBoolean();
         if (StopNotice.isStopping() && !stacktrace) {
             return FailureKind.INTERNAL.exitCode();
@@ -72,13 +72,13 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         }
         Throwable root = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            RunException known = meant(cause);
+            RunException known = asRunException(cause);
             if (known != null) {
                 return known;
             }
             root = cause;
         }
-        return FullDisk.told(failure).or(() -> ClusterFailures.explain(failure)).orElse(internal(failure, root));
+        return FullDisk.explain(failure).or(() -> ClusterFailures.explain(failure)).orElse(internal(failure, root));
     }
 
     private static RunException internal(Throwable failure, Throwable root) {
@@ -89,7 +89,7 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                 failure);
     }
 
-    private static @Nullable RunException meant(Throwable cause) {
+    private static @Nullable RunException asRunException(Throwable cause) {
         if (cause instanceof RunException run) {
             return run;
         }

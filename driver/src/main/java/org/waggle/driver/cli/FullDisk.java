@@ -17,7 +17,7 @@ final class FullDisk {
     private FullDisk() {}
 
     /** Returns an error with a remedy, if a full disk caused the failure. */
-    static Optional<RunException> told(Throwable failure) {
+    static Optional<RunException> explain(Throwable failure) {
         return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .flatMap(cause -> String.valueOf(cause.getMessage()).lines())
                 .filter(line -> SIGNS.stream().anyMatch(line::contains))

@@ -91,7 +91,7 @@ public final class Main implements Runnable {
             return failures.handleParseException(e, args);
         } catch (RuntimeException | Error e) {
             // Picocli handles only a command's exceptions, but an OutOfMemoryError needs a message too.
-            return failures.told(e, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+            return failures.report(e, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         }
     }
 

@@ -48,8 +48,8 @@ public record ArmSummary(String arm, List<ArmResult> results, Optional<Mean> dif
     }
 
     /** Returns the mean of the additional metric at the given index. */
-    public Mean column(int place) {
-        return mean(run -> run.columns().get(place));
+    public Mean column(int index) {
+        return mean(run -> run.columns().get(index));
     }
 
     /**

@@ -101,8 +101,8 @@ public final class ComparisonReport {
 
     private static String row(String element, List<String> cells) {
         return IntStream.range(0, cells.size())
-                .mapToObj(place -> "<%1$s%2$s>%3$s</%1$s>"
-                        .formatted(element, place == 0 ? "" : " class=\"number\"", Markup.escape(cells.get(place))))
+                .mapToObj(index -> "<%1$s%2$s>%3$s</%1$s>"
+                        .formatted(element, index == 0 ? "" : " class=\"number\"", Markup.escape(cells.get(index))))
                 .collect(Collectors.joining("", "<tr>", "</tr>\n"));
     }
 
@@ -114,9 +114,9 @@ public final class ComparisonReport {
         node.set("minutes", json(arm.minutes()));
         arm.difference().ifPresent(mean -> node.set("difference", json(mean)));
         ObjectNode columns = node.putObject("columns");
-        for (int place = 0; place < comparison.columns().size(); place++) {
-            Mean mean = arm.column(place);
-            columns.set(comparison.columns().get(place), Double.isNaN(mean.value()) ? null : json(mean));
+        for (int index = 0; index < comparison.columns().size(); index++) {
+            Mean mean = arm.column(index);
+            columns.set(comparison.columns().get(index), Double.isNaN(mean.value()) ? null : json(mean));
         }
         ArrayNode runs = node.putArray("runs");
         arm.results()

@@ -35,15 +35,15 @@ public final class Datasets {
      * @param model the model whose tokenizer measures lengths
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot. A started run therefore
      *     never rereads its source files, even after an upgrade that would parse them differently.
-     * @param told receives a summary of the kept and dropped rows
+     * @param log receives a summary of the kept and dropped rows
      * @throws RunException if the data is unusable, or the recipe needs more data than there is
      */
     public static Recipe opened(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Consumer<String> told) {
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, Consumer<String> log) {
         if (!(DerivedTask.source(recipe.task()) instanceof RowTask)) {
             return recipe;
         }
-        Recipe opened = recipe.withTask(opened(spark, recipe.task(), model, RequiredColumns.of(recipe), folder, told));
+        Recipe opened = recipe.withTask(opened(spark, recipe.task(), model, RequiredColumns.of(recipe), folder, log));
         if (!opened.contradictions().isEmpty()) {
             throw new RunException(FailureKind.INPUT, String.join("\n", opened.contradictions()));
         }
@@ -54,22 +54,22 @@ public final class Datasets {
      * Returns the task, changed to read from a dataset snapshot.
      *
      * @param model the model whose tokenizer measures lengths, or null to skip length checks
-     * @param needs the requirements that rows must meet
+     * @param required the requirements that rows must meet
      * @param folder the snapshot folder, which is written unless it holds a complete snapshot
-     * @param told receives a summary of the kept and dropped rows
+     * @param log receives a summary of the kept and dropped rows
      * @throws RunException if the data is unusable
      */
     public static Task opened(
             JavaSparkContext spark,
             Task task,
             @Nullable ModelSpec model,
-            RequiredColumns needs,
+            RequiredColumns required,
             Path folder,
-            Consumer<String> told) {
+            Consumer<String> log) {
         if (!(DerivedTask.source(task) instanceof RowTask settings)) {
             return task;
         }
-        RequiredColumns ofRows = task instanceof DerivedTask derived ? needs.of(derived) : needs;
+        RequiredColumns ofRows = task instanceof DerivedTask derived ? required.of(derived) : required;
         if (model != null) {
             DataRules.of(settings, ofRows, model).requirePreprocessing(task);
         }
@@ -85,8 +85,8 @@ public final class Datasets {
                             .map("; "::concat)
                             .collect(Collectors.joining()));
         }
-        told.accept("data: " + DataCounts.of(manifest));
-        manifest.summary().forEach(line -> told.accept(line.startsWith("hint: ") ? line : "  " + line));
+        log.accept("data: " + DataCounts.of(manifest));
+        manifest.summary().forEach(line -> log.accept(line.startsWith("hint: ") ? line : "  " + line));
         return DerivedTask.withSource(
                 task,
                 new SnapshotTask(
@@ -135,12 +135,12 @@ public final class Datasets {
      * @throws RunException if the data is unusable
      */
     public static long arrived(
-            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, DataIncrement arrivals) {
+            JavaSparkContext spark, Recipe recipe, ModelSpec model, Path folder, DataIncrement increment) {
         if (!(recipe.task() instanceof RowTask dataset)) {
             throw new IllegalArgumentException("Invalid task: %s (must have rows)".formatted(recipe.task()));
         }
         return new Snapshot(spark, dataset, model, RequiredColumns.of(recipe))
-                .write(folder, arrivals)
+                .write(folder, increment)
                 .counts()
                 .getOrDefault(RowStatus.TRAIN, 0L);
     }

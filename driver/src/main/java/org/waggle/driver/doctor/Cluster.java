@@ -39,7 +39,7 @@ record Cluster(
     /** A finding for each executor. */
     List<Finding> each(BiFunction<String, Machine, Finding> examined) {
         return executors.stream()
-                .map(answer -> examined.apply(answer.place(), answer.value()))
+                .map(answer -> examined.apply(answer.displayName(), answer.value()))
                 .toList();
     }
 

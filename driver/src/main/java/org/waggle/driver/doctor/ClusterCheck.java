@@ -53,11 +53,11 @@ interface ClusterCheck {
     }
 
     private static List<Finding> java(Cluster cluster) {
-        return cluster.everywhere((place, machine) -> machine.versions().supportsJava()
-                ? ok("java", place, machine.java())
+        return cluster.everywhere((location, machine) -> machine.versions().supportsJava()
+                ? ok("java", location, machine.java())
                 : failed(
                         "java",
-                        place,
+                        location,
                         machine.java(),
                         "use Java %s: set spark.executorEnv.JAVA_HOME or change the image"
                                 .formatted(machine.versions().requiredJava())));
@@ -65,33 +65,33 @@ interface ClusterCheck {
 
     private static List<Finding> spark(Cluster cluster) {
         String wanted = cluster.driver().versions().spark();
-        return cluster.everywhere((place, machine) -> machine.versions().spark().equals(wanted)
-                ? ok("spark", place, machine.versions().spark())
+        return cluster.everywhere((location, machine) -> machine.versions().spark().equals(wanted)
+                ? ok("spark", location, machine.versions().spark())
                 : failed(
                         "spark",
-                        place,
+                        location,
                         machine.versions().spark(),
                         "use one Spark version everywhere; the driver has " + wanted));
     }
 
     private static List<Finding> arrow(Cluster cluster) {
         String wanted = cluster.driver().arrow();
-        return cluster.everywhere((place, machine) -> machine.arrow().equals(wanted)
-                ? ok("arrow", place, machine.arrow())
+        return cluster.everywhere((location, machine) -> machine.arrow().equals(wanted)
+                ? ok("arrow", location, machine.arrow())
                 : failed(
-                        "arrow", place, machine.arrow(), "use Spark's own Arrow everywhere; the driver has " + wanted));
+                        "arrow", location, machine.arrow(), "use Spark's own Arrow everywhere; the driver has " + wanted));
     }
 
     private static List<Finding> libtorch(Cluster cluster) {
-        return cluster.each((place, machine) -> machine.torchFailure().isEmpty()
-                ? ok("libtorch", place, machine.torch())
-                : failed("libtorch", place, machine.torchFailure(), "fix the reported error"));
+        return cluster.each((location, machine) -> machine.torchFailure().isEmpty()
+                ? ok("libtorch", location, machine.torch())
+                : failed("libtorch", location, machine.torchFailure(), "fix the reported error"));
     }
 
     private static List<Finding> gpus(Cluster cluster) {
-        return cluster.each((place, machine) -> {
+        return cluster.each((location, machine) -> {
             List<String> there =
-                    machine.driverGpus().stream().map(CudaDriver.Gpu::told).toList();
+                    machine.driverGpus().stream().map(CudaDriver.Gpu::describe).toList();
             String given =
                     machine.sparkGpus().isEmpty() ? "none" : machine.sparkGpus().toString();
             String found = "%slibtorch sees %d%s"
@@ -101,12 +101,12 @@ interface ClusterCheck {
                             there.isEmpty() ? "" : " of " + String.join(", ", there));
             if (machine.torchGpus() == 0 && !machine.sparkGpus().isEmpty()) {
                 return failed(
-                        "gpus", place, found, there.isEmpty() ? "install the NVIDIA driver on that host" : LIBTORCH);
+                        "gpus", location, found, there.isEmpty() ? "install the NVIDIA driver on that host" : LIBTORCH);
             }
             if (!machine.seesAssignedGpus()) {
                 return failed(
                         "gpus",
-                        place,
+                        location,
                         found,
                         "the discovery script must list CUDA's indices; unset CUDA_VISIBLE_DEVICES on that host");
             }
@@ -115,26 +115,26 @@ interface ClusterCheck {
                 String remedy = there.size() > machine.torchGpus() ? LIBTORCH : "pass a visible GPU's index, or none";
                 return failed(
                         "gpus",
-                        place,
-                        found + "; no match for --gpu " + cluster.conf().get(TaskGpus.ASKED),
+                        location,
+                        found + "; no match for --gpu " + cluster.conf().get(TaskGpus.GPU_SETTING),
                         remedy);
             }
             if (machine.torchGpus() == 0 && !there.isEmpty()) {
-                return warning("gpus", place, found, LIBTORCH);
+                return warning("gpus", location, found, LIBTORCH);
             }
             return machine.torchGpus() > 0 && machine.sparkGpus().isEmpty() && !cluster.isLocal()
-                    ? warning("gpus", place, found, "set spark.executor.resource.gpu.amount, .discoveryScript")
-                    : ok("gpus", place, found);
+                    ? warning("gpus", location, found, "set spark.executor.resource.gpu.amount, .discoveryScript")
+                    : ok("gpus", location, found);
         });
     }
 
     private static List<Finding> folder(Cluster cluster) {
         List<Finding> trips =
-                cluster.everywhere((place, machine) -> machine.folderFailure().isEmpty()
-                        ? ok("folder", place, "reads and writes")
+                cluster.everywhere((location, machine) -> machine.folderFailure().isEmpty()
+                        ? ok("folder", location, "reads and writes")
                         : failed(
                                 "folder",
-                                place,
+                                location,
                                 machine.folderFailure(),
                                 "put the run (--run) on shared storage: hdfs:, s3a:"));
         int expected = cluster.isLocal() ? 1 : cluster.executors().size() + 1;
@@ -154,16 +154,16 @@ interface ClusterCheck {
     }
 
     private static List<Finding> clock(Cluster cluster) {
-        return cluster.each((place, machine) -> {
+        return cluster.each((location, machine) -> {
             long off = cluster.span().off(machine.clockMillis());
             String found =
                     off == 0 ? "agrees with the driver's" : "at least %.1f s off the driver's".formatted(off / 1e3);
             if (off > CLOCK_FAILURE_MILLIS) {
-                return failed("clock", place, found, "synchronise clocks (NTP)");
+                return failed("clock", location, found, "synchronise clocks (NTP)");
             }
             return off > CLOCK_WARNING_MILLIS
-                    ? warning("clock", place, found, "synchronise clocks (NTP)")
-                    : ok("clock", place, found);
+                    ? warning("clock", location, found, "synchronise clocks (NTP)")
+                    : ok("clock", location, found);
         });
     }
 }

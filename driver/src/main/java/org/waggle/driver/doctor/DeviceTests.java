@@ -30,11 +30,11 @@ final class DeviceTests {
 
     /** The outcome for a device and precision, such as {@code GPU 1, bfloat16}. */
     record Tested(String device, SelfTest test) implements Serializable {
-        Finding at(String place) {
+        Finding at(String location) {
             String found = device + ": " + test.summary();
             return test.passed()
-                    ? Finding.ok(SUBJECT, place, found)
-                    : Finding.failed(SUBJECT, place, found, test.remedy());
+                    ? Finding.ok(SUBJECT, location, found)
+                    : Finding.failed(SUBJECT, location, found, test.remedy());
         }
     }
 
@@ -49,16 +49,16 @@ final class DeviceTests {
     }
 
     private static List<Answer<List<Tested>>> onExecutors(JavaSparkContext spark) throws SparkException {
-        return EveryExecutor.ask(spark, DeviceTests::here);
+        return EveryExecutor.runOnEach(spark, DeviceTests::here);
     }
 
     static List<Finding> findings(List<String> places, List<Answer<List<Tested>>> answers) {
         Stream<Finding> tested =
-                answers.stream().flatMap(answer -> answer.value().stream().map(each -> each.at(answer.place())));
+                answers.stream().flatMap(answer -> answer.value().stream().map(each -> each.at(answer.displayName())));
         Stream<Finding> missing = places.stream()
-                .filter(place ->
-                        answers.stream().noneMatch(answer -> answer.place().equals(place)))
-                .map(place -> Finding.failed(SUBJECT, place, "stopped responding", "see the executor's log"));
+                .filter(location ->
+                        answers.stream().noneMatch(answer -> answer.displayName().equals(location)))
+                .map(location -> Finding.failed(SUBJECT, location, "stopped responding", "see the executor's log"));
         return Stream.concat(tested, missing).toList();
     }
 
@@ -92,7 +92,7 @@ final class DeviceTests {
      * @param visible number of GPUs that libtorch sees
      */
     static List<OptionalInt> devices(SparkConf conf, List<String> assigned, int visible) {
-        String option = conf.get(TaskGpus.ASKED, "");
+        String option = conf.get(TaskGpus.GPU_SETTING, "");
         boolean isLocal = SparkSessions.isOneProcess(conf);
         if (option.equals(Libtorch.NO_GPU) || (isLocal ? visible == 0 && option.isEmpty() : assigned.isEmpty())) {
             return List.of(OptionalInt.empty());

@@ -31,11 +31,11 @@ public final class Doctor {
         Storage storage = new Storage(spark.hadoopConfiguration());
         Round round = Round.begun(storage, beside);
         try {
-            Cluster cluster = asked(spark, storage, round, need);
+            Cluster cluster = inspectCluster(spark, storage, round, need);
             List<String> places =
-                    cluster.executors().stream().map(Answer::place).toList();
+                    cluster.executors().stream().map(Answer::displayName).toList();
             List<Finding> findings = new ArrayList<>();
-            ClusterCheck.ALL.forEach(examination -> findings.addAll(examination.findings(cluster)));
+            ClusterCheck.ALL.forEach(check -> findings.addAll(check.findings(cluster)));
             Optional<RecipeRequirements> needs = recipe.map(given -> new RecipeRequirements(spark, given));
             needs.map(RecipeRequirements::files).ifPresent(findings::addAll);
             if (!spark.isLocal()) {
@@ -56,11 +56,11 @@ public final class Doctor {
         return probes;
     }
 
-    private static Cluster asked(JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
+    private static Cluster inspectCluster(JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
         // The first query loads libraries. The second is fast, so it bounds the clock skew tightly.
-        EveryExecutor.ask(spark, () -> Machine.here(round));
+        EveryExecutor.runOnEach(spark, () -> Machine.here(round));
         long from = System.currentTimeMillis();
-        List<Answer<Machine>> answers = EveryExecutor.ask(spark, () -> Machine.here(round));
+        List<Answer<Machine>> answers = EveryExecutor.runOnEach(spark, () -> Machine.here(round));
         Span span = new Span(from, System.currentTimeMillis());
         Machine driver = Machine.here(round);
         return new Cluster(

@@ -14,11 +14,11 @@ final class ExecutorMemoryCheck implements ClusterCheck {
     public List<Finding> findings(Cluster cluster) {
         return cluster.need().stream()
                 .flatMap(need -> cluster.executors().stream()
-                        .flatMap(answer -> findings(cluster, need, answer.place(), answer.value())))
+                        .flatMap(answer -> findings(cluster, need, answer.displayName(), answer.value())))
                 .toList();
     }
 
-    private static Stream<Finding> findings(Cluster cluster, RunMemory need, String place, Machine machine) {
+    private static Stream<Finding> findings(Cluster cluster, RunMemory need, String location, Machine machine) {
         long gpu = DeviceTests.devices(cluster.conf(), machine.sparkGpus(), machine.torchGpus()).stream()
                 .flatMapToInt(OptionalInt::stream)
                 .mapToLong(index -> machine.driverGpus().get(index).bytes())
@@ -29,7 +29,7 @@ final class ExecutorMemoryCheck implements ClusterCheck {
         return new MemoryCheck(run)
                 .results().stream()
                         .map(result -> result.advice().isEmpty()
-                                ? Finding.ok("memory", place, result.found())
-                                : Finding.warning("memory", place, result.found(), result.advice()));
+                                ? Finding.ok("memory", location, result.found())
+                                : Finding.warning("memory", location, result.found(), result.advice()));
     }
 }

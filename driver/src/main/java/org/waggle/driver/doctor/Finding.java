@@ -22,15 +22,15 @@ public record Finding(Verdict verdict, String subject, String place, String foun
         FAILED
     }
 
-    static Finding ok(String subject, String place, String found) {
-        return new Finding(Verdict.OK, subject, place, found, "");
+    static Finding ok(String subject, String location, String found) {
+        return new Finding(Verdict.OK, subject, location, found, "");
     }
 
-    static Finding warning(String subject, String place, String found, String remedy) {
-        return new Finding(Verdict.WARNING, subject, place, found, remedy);
+    static Finding warning(String subject, String location, String found, String remedy) {
+        return new Finding(Verdict.WARNING, subject, location, found, remedy);
     }
 
-    static Finding failed(String subject, String place, String found, String remedy) {
-        return new Finding(Verdict.FAILED, subject, place, found, remedy);
+    static Finding failed(String subject, String location, String found, String remedy) {
+        return new Finding(Verdict.FAILED, subject, location, found, remedy);
     }
 }

@@ -23,14 +23,14 @@ enum FolderProbe implements Probe {
     }
 
     @Override
-    public Finding run(String place) {
+    public Finding run(String location) {
         Path folder = Path.of(System.getProperty(property));
         try {
             return allowsExecution(folder)
-                    ? Finding.ok(subject, place, folder + " is writable and executable")
-                    : Finding.warning(subject, place, folder + " is mounted noexec", remedy);
+                    ? Finding.ok(subject, location, folder + " is writable and executable")
+                    : Finding.warning(subject, location, folder + " is mounted noexec", remedy);
         } catch (IOException e) {
-            return Finding.warning(subject, place, folder + " is not writable", remedy);
+            return Finding.warning(subject, location, folder + " is not writable", remedy);
         }
     }
 

@@ -6,8 +6,8 @@ import org.waggle.common.spi.NativeDependency;
 /** Loads a native library. */
 record LibraryProbe(NativeDependency library) implements Probe {
     @Override
-    public Finding run(String place) {
-        return Probe.attempt(library.name().toLowerCase(Locale.ROOT), place, () -> {
+    public Finding run(String location) {
+        return Probe.attempt(library.name().toLowerCase(Locale.ROOT), location, () -> {
             library.load();
             return "loads";
         });

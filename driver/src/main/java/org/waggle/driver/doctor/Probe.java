@@ -13,31 +13,31 @@ import org.waggle.driver.spark.EveryExecutor.Answer;
 
 /** Something to try in a JVM of the cluster. */
 interface Probe extends Serializable {
-    /** Tries it in this JVM, which findings call {@code place}. */
-    Finding run(String place);
+    /** Tries it in this JVM, which findings call {@code location}. */
+    Finding run(String location);
 
     /** Runs the probes on every executor. */
     static List<Finding> onExecutors(JavaSparkContext spark, List<Probe> probes) {
-        List<String> places = EveryExecutor.places(spark);
-        List<Answer<List<Finding>>> answers = EveryExecutor.ask(
+        List<String> places = EveryExecutor.displayNames(spark);
+        List<Answer<List<Finding>>> answers = EveryExecutor.runOnEach(
                 spark,
                 () -> probes.stream()
-                        .map(probe -> probe.run(EveryExecutor.place()))
+                        .map(probe -> probe.run(EveryExecutor.displayName()))
                         .toList());
         Stream<Finding> missing = places.stream()
-                .filter(place -> answers.stream().map(Answer::place).noneMatch(place::equals))
-                .map(place -> Finding.warning(
-                        "executors", place, "not checked: it is busy or has ended", "see the executor's log"));
+                .filter(location -> answers.stream().map(Answer::displayName).noneMatch(location::equals))
+                .map(location -> Finding.warning(
+                        "executors", location, "not checked: it is busy or has ended", "see the executor's log"));
         return Stream.concat(answers.stream().flatMap(answer -> answer.value().stream()), missing)
                 .toList();
     }
 
     /** Returns what an attempt found, or why it failed. */
-    static Finding attempt(String subject, String place, Supplier<String> attempt) {
+    static Finding attempt(String subject, String location, Supplier<String> attempt) {
         try {
-            return Finding.ok(subject, place, attempt.get());
+            return Finding.ok(subject, location, attempt.get());
         } catch (RuntimeException | LinkageError e) {
-            return Finding.failed(subject, place, reason(e), "");
+            return Finding.failed(subject, location, reason(e), "");
         }
     }
 

@@ -57,13 +57,13 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     }
 
     private static Probe imports(PythonReward reward) {
-        return place -> Probe.attempt(PYTHON, place, reward::checkImports);
+        return location -> Probe.attempt(PYTHON, location, reward::checkImports);
     }
 
     private Probe storedImports(PythonComponent component) {
         PythonCode code = PythonCode.read(component.file());
         WorkerProgram program =
                 new WorkerProgram("", component.file(), RunCode.interpreter(component, spark.getConf()), () -> code);
-        return place -> Probe.attempt(PYTHON, place, () -> PythonImports.check(component, program));
+        return location -> Probe.attempt(PYTHON, location, () -> PythonImports.check(component, program));
     }
 }

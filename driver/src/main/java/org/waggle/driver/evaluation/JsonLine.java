@@ -70,9 +70,9 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             number++;
             if (!line.isBlank()) {
-                String place = before + number;
+                String location = before + number;
                 consumer.accept(
-                        new JsonLine(place, number, parse(place, isUtf16 ? line : decoded(place, number, line))));
+                        new JsonLine(location, number, parse(location, isUtf16 ? line : decoded(location, number, line))));
             }
         }
     }
@@ -85,41 +85,41 @@ public record JsonLine(String place, int number, ObjectNode fields) {
         return mark == 0xFEFF || mark == 0xFFFE;
     }
 
-    private static String decoded(String place, int number, String bytes) {
+    private static String decoded(String location, int number, String bytes) {
         try {
             ByteBuffer line = ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
             String text = StandardCharsets.UTF_8.newDecoder().decode(line).toString();
             return number == 1 && text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
-            throw RunException.input("Cannot read %s: it is not UTF-8", place);
+            throw RunException.input("Cannot read %s: it is not UTF-8", location);
         }
     }
 
-    private static ObjectNode parse(String place, String line) {
+    private static ObjectNode parse(String location, String line) {
         try {
             if (MAPPER.readTree(line) instanceof ObjectNode fields) {
-                return requireText(place, fields);
+                return requireText(location, fields);
             }
         } catch (MismatchedInputException e) {
-            throw RunException.input("Cannot read %s: it has more than one JSON value", place);
+            throw RunException.input("Cannot read %s: it has more than one JSON value", location);
         } catch (JsonProcessingException e) {
-            throw RunException.input("Cannot read %s: it is not JSON (%s)", place, reason(e));
+            throw RunException.input("Cannot read %s: it is not JSON (%s)", location, reason(e));
         }
-        throw RunException.input("Cannot read %s: it is not a JSON object (must be {…})", place);
+        throw RunException.input("Cannot read %s: it is not a JSON object (must be {…})", location);
     }
 
     /** Returns the parser's message, replacing the one for NaN and Infinity, whose advice is meant for programmers. */
     private static String reason(JsonProcessingException failure) {
-        String said = failure.getOriginalMessage();
-        return said.startsWith("Non-standard token")
+        String text = failure.getOriginalMessage();
+        return text.startsWith("Non-standard token")
                 ? "JSON has neither NaN nor Infinity: write a finite number, or remove the line"
-                : said;
+                : text;
     }
 
     /** Rejects unpaired surrogates, which JSON can express but which are not valid text. */
-    private static ObjectNode requireText(String place, ObjectNode fields) {
+    private static ObjectNode requireText(String location, ObjectNode fields) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(fields.toString())) {
-            throw RunException.input("Cannot read %s: it has an unpaired surrogate (\\ud800 to \\udfff)", place);
+            throw RunException.input("Cannot read %s: it has an unpaired surrogate (\\ud800 to \\udfff)", location);
         }
         return fields;
     }

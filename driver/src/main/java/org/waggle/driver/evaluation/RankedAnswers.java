@@ -45,7 +45,7 @@ public record RankedAnswers(
         Unscored unscored = new Unscored();
         JsonLine.each(file, line -> {
             boolean[] right = right(line, list(line, answers()).size());
-            double[] scores = judge.map(it -> unscored.scores(judged(line, it), ", " + line.place()))
+            double[] scores = judge.map(it -> unscored.scores(scoreLine(line, it), ", " + line.place()))
                     .orElseGet(() -> scores(line));
             problems.add(metrics(scores, right));
             extra.forEach(metric -> metric.add(scores, right));
@@ -53,22 +53,22 @@ public record RankedAnswers(
         if (problems.isEmpty()) {
             throw RunException.input("Cannot evaluate %s: it is empty (must have a line for each problem)", file);
         }
-        log.accept(unscored.told());
+        log.accept(unscored.warning());
         SortedMap<String, Measurement> measured = Measurement.over(problems);
         extra.forEach(metric -> measured.putAll(metric.measured()));
         return measured;
     }
 
     private SortedMap<String, Double> metrics(double[] scores, boolean[] right) {
-        double[] ofRight = scores(scores, place -> right[place]);
-        double[] ofWrong = scores(scores, place -> !right[place]);
+        double[] ofRight = scores(scores, index -> right[index]);
+        double[] ofWrong = scores(scores, index -> !right[index]);
         SortedMap<String, Double> metrics =
                 ofRight.length == 0 || ofWrong.length == 0 ? new TreeMap<>() : new Ranking(ofRight, ofWrong).metrics();
-        threshold.ifPresent(least -> {
+        threshold.ifPresent(min -> {
             long agreed = DoubleStream.of(ofRight)
-                            .filter(score -> score >= least)
+                            .filter(score -> score >= min)
                             .count()
-                    + DoubleStream.of(ofWrong).filter(score -> score < least).count();
+                    + DoubleStream.of(ofWrong).filter(score -> score < min).count();
             metrics.put("agreement", (double) agreed / scores.length);
             metrics.put("always_wrong", (double) ofWrong.length / scores.length);
         });
@@ -82,35 +82,35 @@ public record RankedAnswers(
     private static double[] scores(double[] all, Predicate<Integer> wanted) {
         return IntStream.range(0, all.length)
                 .filter(wanted::test)
-                .mapToDouble(place -> all[place])
+                .mapToDouble(index -> all[index])
                 .toArray();
     }
 
-    private static ScoredGroup judged(JsonLine line, TextScorer judge) {
+    private static ScoredGroup scoreLine(JsonLine line, TextScorer judge) {
         if (!line.fields().hasNonNull(TextScorer.PROMPT) && !line.fields().hasNonNull(RowTask.MESSAGES)) {
             throw line.missing(TextScorer.PROMPT, "the prompt of the completions");
         }
         JsonNode given = line.fields().get(COMPLETIONS);
         List<String> texts = new ArrayList<>();
-        for (int place = 0; place < given.size(); place++) {
-            JsonNode text = given.get(place);
+        for (int index = 0; index < given.size(); index++) {
+            JsonNode text = given.get(index);
             if (!text.isTextual()) {
-                throw line.invalid("%s[%d]".formatted(COMPLETIONS, place), text, "must be text");
+                throw line.invalid("%s[%d]".formatted(COMPLETIONS, index), text, "must be text");
             }
             texts.add(text.textValue());
         }
-        return judge.judged(line, Set.of(SCORES, COMPLETIONS, RIGHT), texts);
+        return judge.scoreTexts(line, Set.of(SCORES, COMPLETIONS, RIGHT), texts);
     }
 
     private static double[] scores(JsonLine line) {
         JsonNode given = line.fields().get(SCORES);
         double[] scores = new double[given.size()];
-        for (int place = 0; place < scores.length; place++) {
-            JsonNode score = given.get(place);
+        for (int index = 0; index < scores.length; index++) {
+            JsonNode score = given.get(index);
             if (!score.isNumber() || !Double.isFinite(score.doubleValue())) {
-                throw line.invalid("%s[%d]".formatted(SCORES, place), score, "must be a finite number");
+                throw line.invalid("%s[%d]".formatted(SCORES, index), score, "must be a finite number");
             }
-            scores[place] = score.doubleValue();
+            scores[index] = score.doubleValue();
         }
         return scores;
     }
@@ -126,7 +126,7 @@ public record RankedAnswers(
             }
             right[place.intValue()] = true;
         }
-        long count = IntStream.range(0, answers).filter(place -> right[place]).count();
+        long count = IntStream.range(0, answers).filter(index -> right[index]).count();
         if (answers == 0 || (threshold.isEmpty() && extra.isEmpty() && (count == 0 || count == answers))) {
             throw line.invalid(
                     RIGHT,

@@ -76,7 +76,7 @@ public record TaskEvaluation(
     public static List<Problem> problems(TaskRecipe recipe, int count, Seed seed) {
         Split split = split(recipe);
         return Guarded.of(recipe.task(), TIMEOUT_SECONDS)
-                .askEach(
+                .callEach(
                         LongStream.range(0, count).boxed().toList(),
                         index -> "problem " + index,
                         (it, index) -> it.problem(seed, split, index));

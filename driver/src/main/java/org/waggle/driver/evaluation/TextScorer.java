@@ -64,7 +64,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
      *
      * @param others fields that are not part of the problem; the remaining fields are passed to the rewards by name
      */
-    public ScoredGroup judged(JsonLine line, Set<String> others, List<String> texts) {
+    public ScoredGroup scoreTexts(JsonLine line, Set<String> others, List<String> texts) {
         Set<String> known = new HashSet<>(others);
         known.addAll(List.of(PROMPT, ANSWER, Completion.OPENED));
         Map<String, String> extra = new TreeMap<>();
@@ -83,7 +83,7 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
         Set<String> absent = line.nulls();
         absent.remove(PROMPT);
         return line.worked(() -> with(absent)
-                .judged(
+                .scoreTexts(
                         line.number(),
                         problem,
                         texts,
@@ -95,11 +95,11 @@ public record TextScorer(ScoreWorker rewards, Function<String, int[]> tokens) {
      *
      * @param ordinal the problem's index among those scored, from which its seeds are derived
      */
-    public ScoredGroup judged(int ordinal, Problem problem, List<String> texts) {
-        return judged(ordinal, problem, texts, Map.of());
+    public ScoredGroup scoreTexts(int ordinal, Problem problem, List<String> texts) {
+        return scoreTexts(ordinal, problem, texts, Map.of());
     }
 
-    private ScoredGroup judged(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
+    private ScoredGroup scoreTexts(int ordinal, Problem problem, List<String> texts, Map<String, String> extra) {
         return rewards.score(group(ordinal, problem, texts, extra));
     }
 

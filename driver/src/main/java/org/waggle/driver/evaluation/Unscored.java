@@ -14,15 +14,15 @@ public final class Unscored {
     /**
      * Returns a group's scores, [answers], with -∞ for unscored answers.
      *
-     * @param place the group's location, appended to error messages
+     * @param location the group's location, appended to error messages
      */
-    public double[] scores(ScoredGroup judged, String place) {
+    public double[] scores(ScoredGroup judged, String location) {
         answers += judged.rewards().length;
         for (Completion completion : judged.group().completions()) {
             String why = completion.extra().get(ScoredGroup.FAILURE);
             if (why != null) {
                 missing++;
-                first = first.isEmpty() ? why + place : first;
+                first = first.isEmpty() ? why + location : first;
             }
         }
         return DoubleStream.of(judged.rewards())
@@ -35,7 +35,7 @@ public final class Unscored {
      *
      * @throws RunException if no answer has a score, so that nothing was measured
      */
-    public String told() {
+    public String warning() {
         if (missing == 0) {
             return "";
         }

@@ -104,11 +104,11 @@ public record ClusterResources(JavaSparkContext spark, Map<String, PythonCode> s
         } else if (!spark.isLocal()) {
             FileShipping.ship(spark, declared, code);
             if (!isCode) {
-                lacking(value).ifPresent(place -> {
+                lacking(value).ifPresent(location -> {
                     throw RunException.input(
                             "Cannot use %s: %s cannot access %s, and %s not sent (put it at the same path on every machine, or pass it with --files or --archives)",
                             declared.key(),
-                            place,
+                            location,
                             value,
                             declared.isProgram()
                                     ? "installed programs are"

@@ -45,8 +45,8 @@ public record SharedPaths(JavaSparkContext spark) {
 
     /** Throws a {@link RunException} that names {@code what} if an executor lacks a file or folder. */
     public void requireReadable(Path qualified, String what) {
-        lacking(qualified).ifPresent(place -> {
-            throw onlyOnDriver(what, place, qualified);
+        lacking(qualified).ifPresent(location -> {
+            throw onlyOnDriver(what, location, qualified);
         });
     }
 
@@ -89,9 +89,9 @@ public record SharedPaths(JavaSparkContext spark) {
 
     /** Returns the first executor on which a test fails, as messages name it. */
     Optional<String> firstFailing(EveryExecutor.Question<Boolean> test) {
-        return EveryExecutor.ask(spark, test).stream()
+        return EveryExecutor.runOnEach(spark, test).stream()
                 .filter(answer -> !answer.value())
-                .map(EveryExecutor.Answer::place)
+                .map(EveryExecutor.Answer::displayName)
                 .findFirst();
     }
 

@@ -11,11 +11,11 @@ record DroppedMeasurements() implements Hint {
     @Override
     public Optional<String> seenIn(RecentMetrics recent) {
         return recent.now().entrySet().stream()
-                .flatMap(metric -> told(metric.getKey(), metric.getValue()).stream())
+                .flatMap(metric -> message(metric.getKey(), metric.getValue()).stream())
                 .findFirst();
     }
 
-    private static Optional<String> told(String metric, double dropped) {
+    private static Optional<String> message(String metric, double dropped) {
         Matcher evaluator = NAME.matcher(metric);
         return evaluator.matches()
                 ? Optional.of(

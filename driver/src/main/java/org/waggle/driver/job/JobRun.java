@@ -44,7 +44,7 @@ public final class JobRun {
     private final JobRecipe recipe;
     private final RunFolder folder;
     private final Storage storage;
-    private final RunConsole screen;
+    private final RunConsole console;
     private final StopSignal stop;
 
     /**
@@ -52,12 +52,12 @@ public final class JobRun {
      *
      * @param stop the run finishes its step and saves a checkpoint before it stops
      */
-    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, RunConsole screen, StopSignal stop) {
+    public JobRun(JavaSparkContext spark, JobRecipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
         this.folder = folder;
         this.storage = new Storage(spark.hadoopConfiguration());
-        this.screen = screen;
+        this.console = console;
         this.stop = stop;
     }
 
@@ -85,17 +85,17 @@ public final class JobRun {
     public List<MetricsLine> run(Lease lease) {
         StoredCode stored = new StoredCode(storage, folder);
         stored.store(recipe);
-        stored.hints(recipe).forEach(screen::warn);
+        stored.hints(recipe).forEach(console::warn);
         JobCheckpoints checkpoints = new JobCheckpoints(storage, folder, recipe, lease);
         int finished = checkpoints
                 .store()
-                .latestIntact(screen::warn)
+                .latestIntact(console::warn)
                 .map(Manifest::step)
                 .orElse(0);
-        checkpoints.store().cutAfter(finished);
-        table().cutAfter(finished);
+        checkpoints.store().deleteAfter(finished);
+        table().deleteAfter(finished);
         if (finished > 0) {
-            screen.say("resuming after step " + finished);
+            console.say("resuming after step " + finished);
         }
         Map<String, PythonCode> python = stored.read(recipe);
         JobRecipe prepared =
@@ -111,8 +111,8 @@ public final class JobRun {
         }
         List<MetricsLine> lines = Reports.lines(storage, folder);
         Reports.write(storage, folder, lines);
-        screen.say("evaluations  " + Storage.shown(folder.evaluations()));
-        screen.say("state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
+        console.say("evaluations  " + Storage.shown(folder.evaluations()));
+        console.say("state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
         return lines;
     }
 
@@ -142,7 +142,7 @@ public final class JobRun {
             checkpoints.save(step, line.updates(), session.state());
         }
         if (step == steps || step % Math.max(1, steps / PRINTED_STEPS) == 0) {
-            screen.say(line.numbers().entrySet().stream()
+            console.say(line.numbers().entrySet().stream()
                     .map(number -> number.getKey() + " " + NumberText.compact(number.getValue()))
                     .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
         }

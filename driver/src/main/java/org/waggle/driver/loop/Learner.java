@@ -30,14 +30,14 @@ public final class Learner {
     private final RunContext context;
     private final GradientStage gradientStage;
     private final UpdateStage updateStage;
-    private final ShardLayout cut;
+    private final ShardLayout layout;
 
     /** Creates the learner for a run. */
     public Learner(RunContext context, UpdateStage updateStage) {
         this.context = context;
         this.gradientStage = new GradientStage(context);
         this.updateStage = updateStage;
-        this.cut = context.cut();
+        this.layout = context.shardLayout();
     }
 
     /**
@@ -66,7 +66,7 @@ public final class Learner {
                             recipes,
                             rates,
                             norms,
-                            cut,
+                            layout,
                             context.specs(),
                             step.phase().objective().valueLearningRate()),
                     gradient,
@@ -138,7 +138,7 @@ public final class Learner {
                         "Cannot continue after step %d: the gradient of %s is not finite (shard %d; lower the learning rate, clip the norm, or look for extreme rewards)"
                                 .formatted(step.number() - 1, parameter(partial), partial.index()));
             }
-            squares[cut.node(partial.index())] += partial.squaredNorm();
+            squares[layout.node(partial.index())] += partial.squaredNorm();
         }
         List<Double> norms = new ArrayList<>();
         for (double square : squares) {
@@ -148,8 +148,8 @@ public final class Learner {
     }
 
     private String parameter(ReducedShard.Partial partial) {
-        long place = cut.from(partial.index()) + partial.firstBad();
-        return context.specs().get(cut.node(partial.index())).trained().stream()
+        long place = layout.from(partial.index()) + partial.firstBad();
+        return context.specs().get(layout.node(partial.index())).trained().stream()
                 .filter(parameter -> place < parameter.offset() + parameter.size())
                 .findFirst()
                 .map(Parameter::name)

@@ -57,11 +57,11 @@ public final class Phases {
      * them, and refreshes the reference policy when due.
      */
     Policies enter(Step step, Policies policies) {
-        Policies entered = step.inPhase() == 1 ? begun(step.phase(), policies) : policies;
-        return step.phase().reference().isTakenAt(step.inPhase()) ? withNewReference(entered) : entered;
+        Policies entered = step.inPhase() == 1 ? atPhaseStart(step.phase(), policies) : policies;
+        return step.phase().reference().isRefreshedAt(step.inPhase()) ? withNewReference(entered) : entered;
     }
 
-    private Policies begun(PhaseRecipe phase, Policies policies) {
+    private Policies atPhaseStart(PhaseRecipe phase, Policies policies) {
         Policies bare = withoutReference(policies);
         if (policies.momentUpdates() == 0 || phase.optimizer().moments() == Moments.KEPT) {
             return bare;

@@ -38,9 +38,9 @@ public record GpuFit(long bytes, int lanes) {
                 .flatMap(tokens -> offloads.stream().map(each -> each.withEngine("micro-batch-tokens", tokens)))
                 .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
                 .toList());
-        double least = excess(training);
+        double min = excess(training);
         return training.withEngine(
-                        "slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= least))
+                        "slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= min))
                 .withEngine("offload", run.engine().offload())
                 .engine();
     }
@@ -65,11 +65,11 @@ public record GpuFit(long bytes, int lanes) {
     /** Returns the first that fits, or else the first of those that come closest. */
     private RunMemory best(List<RunMemory> candidates) {
         RunMemory best = candidates.get(0);
-        double least = Double.MAX_VALUE;
-        for (int i = 0; i < candidates.size() && least > 0; i++) {
+        double min = Double.MAX_VALUE;
+        for (int i = 0; i < candidates.size() && min > 0; i++) {
             double excess = excess(candidates.get(i));
-            if (excess < least) {
-                least = excess;
+            if (excess < min) {
+                min = excess;
                 best = candidates.get(i);
             }
         }

@@ -108,7 +108,7 @@ public record GpuWorkload(
         }
         List<Offload> possible = Stream.of(Offload.NONE, Offload.ACTIVATIONS, Offload.BASE)
                 .filter(each -> each == Offload.NONE || activations == Activations.RECOMPUTED)
-                .filter(each -> OffloadSupport.objection(each, spec).isEmpty())
+                .filter(each -> OffloadSupport.findError(each, spec).isEmpty())
                 .toList();
         return possible.stream()
                 .filter(each -> totalBytes(spec, each, tokens) <= GpuFit.USABLE * gpuBytes)

@@ -37,7 +37,7 @@ public record JudgePlan(Recipe recipe, Storage storage) {
     private static final int VARIABLE_GROUP = 16;
 
     /** Returns the first problem with a model, or with a reward's settings for it. */
-    public Optional<DeferredRecipeError> objection() {
+    public Optional<DeferredRecipeError> findError() {
         for (LoadedModel loaded : models(recipe)) {
             String key = loaded.key() + ".model";
             try {

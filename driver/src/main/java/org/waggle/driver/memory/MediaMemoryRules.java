@@ -38,7 +38,7 @@ record MediaMemoryRules(MediaShape shape) implements MemoryRules {
     }
 
     @Override
-    public Optional<String> objection(Offload offload, ModelSpec model) {
+    public Optional<String> findError(Offload offload, ModelSpec model) {
         return offload.movesActivations()
                 ? Optional.of("%s is a diffusion model, which cannot be offloaded (must be auto or none)"
                         .formatted(model.name()))

@@ -28,5 +28,5 @@ sealed interface MemoryRules permits TextMemoryRules, MediaMemoryRules {
     long usableSlots(long completions);
 
     /** Returns why a trained model cannot be offloaded in this way. */
-    Optional<String> objection(Offload offload, ModelSpec model);
+    Optional<String> findError(Offload offload, ModelSpec model);
 }

@@ -13,18 +13,18 @@ public final class OffloadSupport {
     private OffloadSupport() {}
 
     /** Returns why a model that the recipe trains cannot be offloaded as it asks. */
-    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         Offload offload = recipe.engine().offload();
         return recipe.parts().stream()
                 .filter(any -> offload.movesActivations())
                 .flatMap(part -> Models.ofNodes(part, storage).stream())
-                .flatMap(model -> objection(offload, model.spec()).stream())
+                .flatMap(model -> findError(offload, model.spec()).stream())
                 .findFirst();
     }
 
-    static Optional<DeferredRecipeError> objection(Offload offload, ModelSpec model) {
+    static Optional<DeferredRecipeError> findError(Offload offload, ModelSpec model) {
         return MemoryRules.of(model)
-                .objection(offload, model)
+                .findError(offload, model)
                 .map(reason -> new DeferredRecipeError("engine.offload", reason));
     }
 }

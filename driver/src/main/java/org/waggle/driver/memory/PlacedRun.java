@@ -34,8 +34,8 @@ public final class PlacedRun {
     }
 
     /** Places a run by Spark's settings, without executors. The host memory is that of this process. */
-    public static PlacedRun promised(RunMemory run, SparkConf conf) {
-        return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.promised(conf)));
+    public static PlacedRun fromSettings(RunMemory run, SparkConf conf) {
+        return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
     }
 
     /** Places a run on a session's executors, one of which stands for all. */
@@ -44,7 +44,7 @@ public final class PlacedRun {
         Hardware hardware = Hardware.ofExecutor(spark);
         int executors = conf.getBoolean("spark.dynamicAllocation.enabled", false)
                 ? ConfiguredCluster.of(conf).executors()
-                : EveryExecutor.places(spark).size();
+                : EveryExecutor.displayNames(spark).size();
         return new PlacedRun(run, conf, executors, hardware);
     }
 

@@ -42,7 +42,7 @@ enum Remedy {
             case LORA -> run.withTrained(Remedy::adapted);
             case NF4 ->
                 run.withTrained(
-                        model -> model.adapter() instanceof Lora ? QuantizedModels.mostQuantized(model) : model);
+                        model -> model.adapter() instanceof Lora ? QuantizedModels.maxQuantized(model) : model);
             case BFLOAT16 -> run.withEngine("precision", Precision.BFLOAT16);
             case CHECKPOINTING -> run.withEngine("gradient-checkpointing", true);
             case OFFLOAD -> run.withEngine("offload", Offload.AUTO);
@@ -54,7 +54,7 @@ enum Remedy {
             case JUDGES_BFLOAT16 -> run.withJudges(judge -> judge.with(Precision.BFLOAT16, judge.spec()));
             case JUDGES_NF4 ->
                 run.withJudges(
-                        judge -> judge.with(judge.judge().precision(), QuantizedModels.mostQuantized(judge.spec())));
+                        judge -> judge.with(judge.judge().precision(), QuantizedModels.maxQuantized(judge.spec())));
         };
     }
 

@@ -34,19 +34,19 @@ public final class ResidentMemory implements AutoCloseable {
     /** Starts polling in the background. */
     public static ResidentMemory watched() {
         ResidentMemory memory = new ResidentMemory();
-        TimerTask look = new TimerTask() {
+        TimerTask poll = new TimerTask() {
             @Override
             public void run() {
-                memory.look();
+                memory.sample();
             }
         };
-        memory.watch.schedule(look, 0, EVERY.toMillis());
+        memory.watch.schedule(poll, 0, EVERY.toMillis());
         return memory;
     }
 
     /** Returns the current and peak RSS in bytes, by metric name; empty if the OS does not report them. */
     public Map<String, Double> resident() {
-        long now = look();
+        long now = sample();
         return now == 0 ? Map.of() : Map.of("memory/rss", (double) now, "memory/peak_rss", (double) peak());
     }
 
@@ -54,7 +54,7 @@ public final class ResidentMemory implements AutoCloseable {
      * Samples the total RSS and updates the peak. The kernel's high-water mark catches peaks between samples, for this
      * process only.
      */
-    private synchronized long look() {
+    private synchronized long sample() {
         ProcessHandle self = ProcessHandle.current();
         long now = Stream.concat(Stream.of(self), self.descendants())
                 .mapToLong(process -> bytes(process, NOW))

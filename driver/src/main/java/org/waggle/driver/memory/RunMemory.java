@@ -75,7 +75,7 @@ public final class RunMemory {
     boolean isValid() {
         return recipe.contradictions().isEmpty()
                 && trained()
-                        .allMatch(model -> OffloadSupport.objection(engine().offload(), model)
+                        .allMatch(model -> OffloadSupport.findError(engine().offload(), model)
                                 .isEmpty());
     }
 

@@ -58,7 +58,7 @@ record TextMemoryRules(TextShape shape) implements MemoryRules {
     }
 
     @Override
-    public Optional<String> objection(Offload offload, ModelSpec model) {
+    public Optional<String> findError(Offload offload, ModelSpec model) {
         return offload == Offload.BASE && !(model.adapter() instanceof AdapterRecipe.Lora)
                 ? Optional.of(
                         "base needs a frozen base model, but all weights of %s are trained (train a LoRA adapter, or offload only activations)"

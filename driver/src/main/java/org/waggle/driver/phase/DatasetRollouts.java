@@ -50,9 +50,9 @@ final class DatasetRollouts implements Rollouts {
                 .parallelize(IntStream.range(0, partitions).boxed().toList(), partitions)
                 .map(part -> {
                     List<Group> own = new ArrayList<>();
-                    for (int place = part; place < nodes * problems; place += partitions) {
-                        int node = place / problems;
-                        int ordinal = place % problems;
+                    for (int index = part; index < nodes * problems; index += partitions) {
+                        int node = index / problems;
+                        int ordinal = index % problems;
                         own.add(replies.get(node)
                                 .group(
                                         TokenizerCache.prompts(

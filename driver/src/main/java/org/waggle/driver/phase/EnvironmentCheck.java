@@ -94,7 +94,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
         Seed seed = new Seed(recipe.seed());
         Problem problem = Guarded.of(recipe.task(), recipe.engine().componentTimeoutSeconds())
                 .ask("training problem 0", task -> task.problem(seed, Split.TRAIN, 0));
-        environment.askPatiently("before the first episode", it -> {
+        environment.callWithoutTimeout("before the first episode", it -> {
             it.prepare();
             return true;
         });

@@ -28,7 +28,7 @@ import org.waggle.executor.rollout.ContextLengthCheck;
  * @param recipe a recipe whose tasks generate their own problems
  */
 public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
-    private static final int MOST = 64;
+    private static final int MAX_PROBLEMS = 64;
 
     /** Returns the first error found, if any. */
     public Optional<DeferredRecipeError> objection() {
@@ -37,7 +37,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
 
     /** Returns the length in tokens of the longest of the first training prompts. */
     public int longestPrompt() {
-        Use training = new Use("", Split.TRAIN, MOST, (index, problem) -> {});
+        Use training = new Use("", Split.TRAIN, MAX_PROBLEMS, (index, problem) -> {});
         return problems(training).stream()
                 .mapToInt(problem -> reader().tokens(problem).length)
                 .max()
@@ -79,30 +79,30 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     }
 
     private Taker prompts(SamplingSettings settings) {
-        ContextLengthCheck room = new ContextLengthCheck(model, settings);
-        return (index, problem) -> room.tokens(reader(), problem);
+        ContextLengthCheck lengthCheck = new ContextLengthCheck(model, settings);
+        return (index, problem) -> lengthCheck.tokens(reader(), problem);
     }
 
     /** Attributes tokenization errors to the model's recipe key, and all others to the phase or evaluator. */
     private Optional<DeferredRecipeError> objection(Use use) {
         List<Problem> problems = problems(use);
-        return refused(vocabulary(), problems, place -> reader().tokens(problems.get(place)))
-                .or(() -> refused(use.key(), problems, place -> reader().validate(problems.get(place))))
-                .or(() -> refused(use.key(), problems, place -> use.taken().take(place, problems.get(place))));
+        return refused(vocabulary(), problems, index -> reader().tokens(problems.get(index)))
+                .or(() -> refused(use.key(), problems, index -> reader().validate(problems.get(index))))
+                .or(() -> refused(use.key(), problems, index -> use.taken().take(index, problems.get(index))));
     }
 
     private List<Problem> problems(Use use) {
         return task(use.split())
-                .askEach(
-                        LongStream.range(0, Math.min(use.most(), MOST)).boxed().toList(),
+                .callEach(
+                        LongStream.range(0, Math.min(use.most(), MAX_PROBLEMS)).boxed().toList(),
                         index -> "%s problem %d".formatted(use.split() == Split.TRAIN ? "training" : "held-out", index),
                         (it, index) -> it.problem(seed(), use.split(), index));
     }
 
     private static Optional<DeferredRecipeError> refused(String key, List<Problem> problems, Consumer<Integer> given) {
         try {
-            for (int place = 0; place < problems.size(); place++) {
-                given.accept(place);
+            for (int index = 0; index < problems.size(); index++) {
+                given.accept(index);
             }
             return Optional.empty();
         } catch (RunException e) {

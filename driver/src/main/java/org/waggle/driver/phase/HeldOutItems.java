@@ -40,7 +40,7 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
     public List<TrainingItem> between(ModelSpec model, long from, long to) {
         ItemMaker maker = phase.items(task.with(new HeldOutView(task.component())), SEED, model);
         Prompts prompts = TokenizerCache.prompts(model);
-        List<Optional<TrainingItem>> items = task.askEach(
+        List<Optional<TrainingItem>> items = task.callEach(
                 LongStream.range(from, to).boxed().toList(),
                 index -> "held-out problem " + index,
                 (any, index) ->
@@ -55,7 +55,7 @@ record HeldOutItems(TextPhase phase, Guarded<Task> task) implements ValidationSt
         // Outside the try block: a file that cannot be read is an error.
         Problem row = rows.problem(SEED, Split.HELD_OUT, index);
         try {
-            return task.askPatiently("held-out problem " + index, any -> hasTarget(rows.settings(), row))
+            return task.callWithoutTimeout("held-out problem " + index, any -> hasTarget(rows.settings(), row))
                     ? Optional.of(item.get())
                     : Optional.empty();
         } catch (RunException e) {

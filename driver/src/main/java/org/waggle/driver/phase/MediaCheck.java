@@ -26,11 +26,11 @@ public record MediaCheck(Recipe recipe, String mediaType, RunRules rules) {
         return recipe.parts().stream()
                 .flatMap(part -> Models.ofNodes(part, storage).stream()
                         .flatMap(model ->
-                                new MediaCheck(part, model.spec().mediaType(), RunRules.of(model.spec())).objections()))
+                                new MediaCheck(part, model.spec().mediaType(), RunRules.of(model.spec())).findErrors()))
                 .findFirst();
     }
 
-    private Stream<DeferredRecipeError> objections() {
+    private Stream<DeferredRecipeError> findErrors() {
         Map<String, Boolean> fits = new LinkedHashMap<>();
         recipe.rewards().forEach((name, reward) -> fits.put("rewards." + name, reward.supports(mediaType)));
         recipe.evaluators().forEach((name, evaluator) -> fits.put("evaluators." + name, evaluator.supports(mediaType)));
@@ -41,10 +41,10 @@ public record MediaCheck(Recipe recipe, String mediaType, RunRules rules) {
                 fits.entrySet().stream()
                         .filter(entry -> !entry.getValue())
                         .map(entry -> new DeferredRecipeError(entry.getKey(), unsupported(entry.getKey(), mediaType))),
-                samplerObjections());
+                findSamplerErrors());
     }
 
-    private Stream<DeferredRecipeError> samplerObjections() {
+    private Stream<DeferredRecipeError> findSamplerErrors() {
         Map<String, Object> owners = new LinkedHashMap<>();
         recipe.phases().forEach(phase -> owners.put("phases.%s.sampler".formatted(phase.name()), phase));
         recipe.evaluators()

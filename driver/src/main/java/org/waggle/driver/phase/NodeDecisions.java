@@ -158,7 +158,7 @@ public record NodeDecisions(
     List<Guarded<AdvantageEstimator>> estimators(IntFunction<Batch> batches) {
         Guarded<AdvantageEstimator> estimator = guarded(Axis.ADVANTAGE, phase.advantage());
         return IntStream.range(0, nodes.size())
-                .mapToObj(node -> estimator.with(estimator.askPatiently(
+                .mapToObj(node -> estimator.with(estimator.callWithoutTimeout(
                         about(node), it -> it.fittedTo(batches.apply(node), context(Axis.ADVANTAGE, node)))))
                 .toList();
     }

@@ -33,10 +33,10 @@ import org.waggle.executor.task.RowTask;
  * resumed phase sees the same data.
  *
  * @param judges binds a recipe's rewards to the reward models and judges that this run has trained
- * @param told receives a summary of the kept and dropped rows
+ * @param log receives a summary of the kept and dropped rows
  */
 public record PhaseTasks(
-        RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Consumer<String> told) {
+        RunContext context, RunFolder folder, Storage storage, UnaryOperator<Recipe> judges, Consumer<String> log) {
     /**
      * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
      * steps.
@@ -56,7 +56,7 @@ public record PhaseTasks(
             return judged.with(Datasets.forPhase(judged.recipe(), phase));
         }
         Task task = opened(phase);
-        PhaseExamples.lines(context, phase, task).forEach(told);
+        PhaseExamples.lines(context, phase, task).forEach(log);
         return judged.with(Datasets.forPhase(task, phase));
     }
 
@@ -101,7 +101,7 @@ public record PhaseTasks(
             return query.withChat();
         }
         if (!rows(rollouts).where("chat <> ''").isEmpty()) {
-            told.accept(
+            log.accept(
                     "hint: the query of phase %s selects prompt without chat, so only the last user message of each conversation is trained on; select chat too, and add it to GROUP BY"
                             .formatted(phase.name()));
         }
@@ -115,7 +115,7 @@ public record PhaseTasks(
     private Task recorded(PhaseRecipe phase, String sql) {
         RecordedSamples samples = RecordedSamples.of(
                 rows(sql), folder.dataOfPhase(phase.name()), context.specs().get(0));
-        told.accept("data: recorded completions of %,d problems".formatted(samples.groups()));
+        log.accept("data: recorded completions of %,d problems".formatted(samples.groups()));
         return new RecordedTask(samples);
     }
 
@@ -129,7 +129,7 @@ public record PhaseTasks(
                         context.specs().get(0),
                         RequiredColumns.of(context.recipe(), phase),
                         folder.dataOfPhase(phase.name()),
-                        told));
+                        log));
     }
 
     /** Returns a phase's opened task, or throws a {@link RunException} if the phase cannot train on it. */

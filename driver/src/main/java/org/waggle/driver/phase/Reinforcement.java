@@ -211,10 +211,10 @@ public record Reinforcement(
 
     @Override
     public List<String> contradictions(String key, NodeRecipe node) {
-        String objection = composer.objection(node.rewards().keySet());
-        return objection.isEmpty()
+        String error = composer.objection(node.rewards().keySet());
+        return error.isEmpty()
                 ? InitialCritic.contradictions(this, node.rewards())
-                : List.of("Invalid %s.rewards: composer of phase %s: %s".formatted(key, name, objection));
+                : List.of("Invalid %s.rewards: composer of phase %s: %s".formatted(key, name, error));
     }
 
     private List<String> contradictionsOfCompletions() {
@@ -290,9 +290,9 @@ public record Reinforcement(
         if (recipe.rewards().isEmpty()) {
             found.add("Missing value: rewards (phase %s needs at least one)".formatted(name));
         }
-        String objection = composer.objection(recipe.rewards().keySet());
-        if (!objection.isEmpty()) {
-            found.add("Invalid phases.%s.composer: %s".formatted(name, objection));
+        String error = composer.objection(recipe.rewards().keySet());
+        if (!error.isEmpty()) {
+            found.add("Invalid phases.%s.composer: %s".formatted(name, error));
         }
         if ((updatesPerStep() > 1 || replays()) && !(correction instanceof CorrectionRecipe.None)) {
             found.add(

@@ -63,7 +63,7 @@ final class ReinforcementSource implements ExperienceSource {
         TrainingPlan plan = TrainingPlan.of(
                 picks,
                 scored.summaries(),
-                cut(),
+                batchLayout(),
                 context.seed().at("mini-batches").at(step.number()));
         ItemWorker worker = new ItemWorker(decisions.estimators(node -> scored.of(node, picks)), round.behaviour());
         SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
@@ -147,8 +147,8 @@ final class ReinforcementSource implements ExperienceSource {
                 .toList();
     }
 
-    private TrainingPlan.Cut cut() {
-        return new TrainingPlan.Cut(
+    private TrainingPlan.BatchLayout batchLayout() {
+        return new TrainingPlan.BatchLayout(
                 phase.epochs(),
                 phase.miniBatches(),
                 context.specs().size(),

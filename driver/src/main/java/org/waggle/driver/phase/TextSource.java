@@ -53,7 +53,7 @@ final class TextSource implements ExperienceSource {
         Broadcast<NodeModels> nodes = context.nodes();
         JavaRDD<ArrowBatch> items = context.spark()
                 .parallelize(IntStream.range(0, slices.size()).boxed().toList(), slices.size())
-                .flatMap(index -> Batches.cut(
+                .flatMap(index -> Batches.split(
                                 nodeItems.items(nodes.value(), slices.get(index)),
                                 TrainingItem::attachedBytes,
                                 TrainingItemCodec::encode)
@@ -116,14 +116,14 @@ final class TextSource implements ExperienceSource {
         List<TrainingItem> items(NodeModels nodes, LaneSlice slice) {
             Prompts prompts = TokenizerCache.prompts(nodes.specs().get(slice.node()));
             return tasks.get(slice.node())
-                    .askEach(
+                    .callEach(
                             IntStream.range(slice.from(), slice.to()).boxed().toList(),
-                            place -> "training problem " + (slice.firstProblem() + place),
-                            (any, place) -> makers.get(slice.node())
+                            index -> "training problem " + (slice.firstProblem() + index),
+                            (any, index) -> makers.get(slice.node())
                                     .item(
                                             prompts,
-                                            new GroupId(slice.step(), slice.node(), place),
-                                            slice.firstProblem() + place));
+                                            new GroupId(slice.step(), slice.node(), index),
+                                            slice.firstProblem() + index));
         }
     }
 }

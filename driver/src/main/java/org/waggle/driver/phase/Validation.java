@@ -50,7 +50,7 @@ public record Validation(RunContext context, TextPhase phase, Task task) {
                         context.specs().get(0),
                         RequiredColumns.of(recipe, phase),
                         ownData.get(),
-                        told -> {})
+                        message -> {})
                 : recipe.task();
         return Optional.of(new Validation(context, text, task));
     }

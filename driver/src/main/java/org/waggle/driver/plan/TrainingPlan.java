@@ -24,7 +24,7 @@ import org.waggle.common.failure.RunException;
  * @param places the assignments of each group's items
  * @param totals one entry per update and node, at index {@code update · nodes + node}
  */
-public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<BatchTotals> totals)
+public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, List<BatchTotals> totals)
         implements Serializable {
     /**
      * An item's assignment to an update and a lane.
@@ -35,7 +35,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
      * @param miniBatch update within the pass, from 0
      * @param lane lane within its node
      */
-    public record Place(Pick pick, int update, int epoch, int miniBatch, int lane) implements Serializable {}
+    public record Assignment(Pick pick, int update, int epoch, int miniBatch, int lane) implements Serializable {}
 
     /**
      * The settings for splitting a batch into updates and lanes.
@@ -46,7 +46,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
      * @param lanes lanes per node
      * @param maxTokens maximum completion length
      */
-    public record Cut(int epochs, int miniBatches, int nodes, int lanes, int maxTokens) {
+    public record BatchLayout(int epochs, int miniBatches, int nodes, int lanes, int maxTokens) {
         int updates() {
             return epochs * miniBatches;
         }
@@ -58,17 +58,17 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
      *
      * @param seed the step's shuffle seed
      */
-    public static TrainingPlan of(List<Pick> picks, List<GroupSummary> batch, Cut cut, Seed seed) {
+    public static TrainingPlan of(List<Pick> picks, List<GroupSummary> batch, BatchLayout layout, Seed seed) {
         Map<GroupId, List<Pick>> groups = new TreeMap<>();
         picks.forEach(pick ->
                 groups.computeIfAbsent(pick.group(), key -> new ArrayList<>()).add(pick));
         Map<GroupId, GroupSummary> summaries = new TreeMap<>();
         batch.forEach(summary -> summaries.put(summary.id(), summary));
-        Dealer dealer = new Dealer(groups, summaries, cut);
-        for (int epoch = 0; epoch < cut.epochs(); epoch++) {
+        Assigner dealer = new Assigner(groups, summaries, layout);
+        for (int epoch = 0; epoch < layout.epochs(); epoch++) {
             dealer.deal(epoch, seed.at(epoch));
         }
-        return new TrainingPlan(cut.nodes(), dealer.places, dealer.totals());
+        return new TrainingPlan(layout.nodes(), dealer.places, dealer.totals());
     }
 
     /**
@@ -113,30 +113,30 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
     public List<Integer> updatesOf(GroupId group, int sample) {
         return places.getOrDefault(group, List.of()).stream()
                 .filter(place -> IntStream.of(place.pick().samples()).anyMatch(s -> s == sample))
-                .map(Place::update)
+                .map(Assignment::update)
                 .toList();
     }
 
-    private static final class Dealer {
+    private static final class Assigner {
         private final Map<GroupId, List<Pick>> groups;
         private final Map<GroupId, GroupSummary> summaries;
-        private final Cut cut;
-        private final Map<GroupId, List<Place>> places = new TreeMap<>();
+        private final BatchLayout layout;
+        private final Map<GroupId, List<Assignment>> places = new TreeMap<>();
         private final long[][] sums;
 
-        Dealer(Map<GroupId, List<Pick>> groups, Map<GroupId, GroupSummary> summaries, Cut cut) {
+        Assigner(Map<GroupId, List<Pick>> groups, Map<GroupId, GroupSummary> summaries, BatchLayout layout) {
             this.groups = groups;
             this.summaries = summaries;
-            this.cut = cut;
-            this.sums = new long[cut.updates() * cut.nodes()][3];
+            this.layout = layout;
+            this.sums = new long[layout.updates() * layout.nodes()][3];
         }
 
         void deal(int epoch, Seed seed) {
-            for (int node = 0; node < cut.nodes(); node++) {
+            for (int node = 0; node < layout.nodes(); node++) {
                 List<GroupId> shuffled = shuffled(node, seed);
-                for (int mini = 0; mini < cut.miniBatches(); mini++) {
-                    int from = shuffled.size() * mini / cut.miniBatches();
-                    int to = shuffled.size() * (mini + 1) / cut.miniBatches();
+                for (int mini = 0; mini < layout.miniBatches(); mini++) {
+                    int from = shuffled.size() * mini / layout.miniBatches();
+                    int to = shuffled.size() * (mini + 1) / layout.miniBatches();
                     lanes(epoch, mini, shuffled.subList(from, to));
                 }
             }
@@ -152,22 +152,22 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
         }
 
         private void lanes(int epoch, int mini, List<GroupId> members) {
-            long[] load = new long[cut.lanes()];
+            long[] load = new long[layout.lanes()];
             members.stream()
                     .sorted(Comparator.comparingLong((GroupId id) -> -cost(id))
                             .thenComparing(Comparator.naturalOrder()))
                     .forEach(id -> {
                         int lane = lightest(load);
                         load[lane] += cost(id);
-                        place(id, epoch, mini, lane);
+                        assign(id, epoch, mini, lane);
                     });
         }
 
-        private void place(GroupId id, int epoch, int mini, int lane) {
-            int update = epoch * cut.miniBatches() + mini;
+        private void assign(GroupId id, int epoch, int mini, int lane) {
+            int update = epoch * layout.miniBatches() + mini;
             for (Pick pick : picks(id)) {
-                places.computeIfAbsent(id, key -> new ArrayList<>()).add(new Place(pick, update, epoch, mini, lane));
-                long[] sum = sums[update * cut.nodes() + id.node()];
+                places.computeIfAbsent(id, key -> new ArrayList<>()).add(new Assignment(pick, update, epoch, mini, lane));
+                long[] sum = sums[update * layout.nodes() + id.node()];
                 sum[0]++;
                 sum[1] += pick.samples().length;
                 sum[2] += sum(pick, SampleSummary::trainedTokens);
@@ -206,7 +206,7 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Place>> places, List<Bat
         List<BatchTotals> totals() {
             List<BatchTotals> totals = new ArrayList<>();
             for (long[] sum : sums) {
-                totals.add(new BatchTotals(sum[0], sum[1], sum[2], cut.maxTokens()));
+                totals.add(new BatchTotals(sum[0], sum[1], sum[2], layout.maxTokens()));
             }
             return totals;
         }

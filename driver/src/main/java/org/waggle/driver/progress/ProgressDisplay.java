@@ -33,7 +33,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
 
     private final int totalSteps;
     private final InstantSource clock;
-    private final EtaEstimator pace;
+    private final EtaEstimator eta;
     private @Nullable Accuracy accuracy;
     private Optional<MetricsLine> validated = Optional.empty();
     private boolean isLongTold;
@@ -41,7 +41,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     ProgressDisplay(Progress progress, InstantSource clock) {
         this.totalSteps = progress.totalSteps();
         this.clock = clock;
-        this.pace = new EtaEstimator(progress.doneSteps(), clock.instant());
+        this.eta = new EtaEstimator(progress.doneSteps(), clock.instant());
     }
 
     /**
@@ -66,8 +66,8 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
         validated = line.number(MetricsLine.VALIDATION_LOSS).isPresent()
                 ? Optional.of(line)
                 : validated.filter(earlier -> earlier.phase().equals(line.phase()));
-        pace.ended(line.step(), clock.instant());
-        Optional<Duration> left = pace.left(totalSteps);
+        eta.ended(line.step(), clock.instant());
+        Optional<Duration> left = eta.left(totalSteps);
         draw(new StepView(line, totalSteps, Optional.ofNullable(accuracy), validated, left));
         // The step's line has room for one evaluator, which alone would read as the total of several rewards.
         List<String> scores = line.heldOutScores().stream()

@@ -24,7 +24,7 @@ public final class Recovery {
     private static final int PATIENCE_SECONDS = 60;
 
     private final JavaSparkContext spark;
-    private final RunConsole screen;
+    private final RunConsole console;
     private final String run;
     private final IntSupplier checkpoint;
     private final IntSupplier lastStep;
@@ -45,14 +45,14 @@ public final class Recovery {
      */
     public Recovery(
             JavaSparkContext spark,
-            RunConsole screen,
+            RunConsole console,
             String run,
             IntSupplier checkpoint,
             IntSupplier lastStep,
             ExecutorLosses losses) {
         this.losses = losses;
         this.spark = spark;
-        this.screen = screen;
+        this.console = console;
         this.run = run;
         this.checkpoint = checkpoint;
         this.lastStep = lastStep;
@@ -94,10 +94,10 @@ public final class Recovery {
         times = step > before ? 1 : times + 1;
         before = step;
         if (times > LIMIT || spark.sc().isStopped() || !isIdle()) {
-            throw LostState.told(failure, sign, run);
+            throw LostState.explain(failure, sign, run);
         }
         losses.rolledBack();
-        screen.warn(
+        console.warn(
                 "training state was lost with its executors (%s); restoring the checkpoint after step %d: %s repeated (attempt %d of %d for this checkpoint)"
                         .formatted(sign, step, repeated(step), times, LIMIT));
     }

@@ -36,23 +36,23 @@ record RecordedRow(Row row) {
 
     private Completion completion() {
         return new Completion(
-                whole("sample"),
+                integer("sample"),
                 integers(row, "completion_tokens"),
                 text("completion"),
                 new TokenTrace(floats("logp_sampled"), floats("logp_policy"), floats("entropy"), flags("trained")),
                 StopReason.valueOf(text("stop_reason").toUpperCase(Locale.ROOT)),
-                new Origin(whole("parent"), whole("branch"), whole("round")),
+                new Origin(integer("parent"), integer("branch"), integer("round")),
                 row.getJavaMap(row.fieldIndex("extra")));
     }
 
     private SamplingSettings settings() {
         return new SamplingSettings(
                 number("temperature"),
-                whole("top_k"),
+                integer("top_k"),
                 number("top_p"),
                 number("min_p"),
-                whole("min_tokens"),
-                whole("max_tokens"),
+                integer("min_tokens"),
+                integer("max_tokens"),
                 row.getList(row.fieldIndex("stop")));
     }
 
@@ -60,7 +60,7 @@ record RecordedRow(Row row) {
         return row.getString(row.fieldIndex(column));
     }
 
-    private int whole(String column) {
+    private int integer(String column) {
         return row.getInt(row.fieldIndex(column));
     }
 

@@ -43,7 +43,7 @@ public record RecordedSamples(String folder, long groups, double temperature) im
     private static final String TEMPERATURE = "temperature";
 
     /** Returns an error message if the rows lack columns of the rollouts table, and otherwise an empty string. */
-    public static String objection(Dataset<Row> rows) {
+    public static String findError(Dataset<Row> rows) {
         List<String> given = Arrays.asList(rows.columns());
         List<String> missing = Stream.concat(RolloutTable.columns().stream(), Stream.of("step"))
                 .filter(column -> !given.contains(column))
@@ -63,8 +63,8 @@ public record RecordedSamples(String folder, long groups, double temperature) im
      * @throws RunException if there are none, or the model cannot train on them
      */
     public static RecordedSamples of(Dataset<Row> rows, Path folder, ModelSpec model) {
-        if (!objection(rows).isEmpty()) {
-            throw RunException.input("%s", objection(rows));
+        if (!findError(rows).isEmpty()) {
+            throw RunException.input("%s", findError(rows));
         }
         SparkSession spark = rows.sparkSession();
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());

@@ -34,7 +34,7 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
         Epochs order = new Epochs(samples.groups(), context.seed().at("recorded"));
         SortedMap<Long, List<Integer>> wanted = new TreeMap<>();
         for (int ordinal = 0; ordinal < count; ordinal++) {
-            wanted.computeIfAbsent(order.place(first + ordinal), place -> new ArrayList<>())
+            wanted.computeIfAbsent(order.problemAt(first + ordinal), place -> new ArrayList<>())
                     .add(ordinal);
         }
         int partitions = context.lanes().count();
@@ -55,17 +55,17 @@ public record RecordedStage(RunContext context, RecordedSamples samples) {
                 }),
                 partitions);
         JavaRDD<ArrowBatch> groups = Transfers.persist(
-                shuffled.mapPartitions(batches -> List.of(whole(Batches.rows(batches, ScoredGroupCodec::decode)))
+                shuffled.mapPartitions(batches -> List.of(mergeGroups(Batches.rows(batches, ScoredGroupCodec::decode)))
                         .iterator()),
                 context.storage());
         return new Scored(groups, ScoreStage.summaries(groups), List.of(), () -> {});
     }
 
     /** Merges single-completion groups into whole groups. */
-    private static ArrowBatch whole(List<ScoredGroup> parts) {
+    private static ArrowBatch mergeGroups(List<ScoredGroup> parts) {
         parts.sort(Comparator.comparingInt(
                 part -> part.group().completions().get(0).sample()));
         // Recorded completions have no attachments, so they fit one batch.
-        return ScoreStage.whole(parts).get(0);
+        return ScoreStage.mergeGroups(parts).get(0);
     }
 }

@@ -33,7 +33,7 @@ final class Plots {
     private static final Pattern VALIDATION = Pattern.compile("eval/([^/]+|(final|rewards|logps|labels)/.*)");
 
     /** Stages that run only at some steps. They are not plotted, so the chart shows the cost common to all steps. */
-    private static final List<String> BESIDE = List.of("evaluate", "checkpoint");
+    private static final List<String> OCCASIONAL_STAGES = List.of("evaluate", "checkpoint");
 
     private final RunMetrics run;
 
@@ -204,7 +204,7 @@ final class Plots {
     }
 
     private static double other(MetricsLine line) {
-        double stages = Stream.concat(STAGES.stream(), BESIDE.stream())
+        double stages = Stream.concat(STAGES.stream(), OCCASIONAL_STAGES.stream())
                 .mapToDouble(stage -> line.number("time/" + stage).orElse(0))
                 .sum();
         return Math.max(0, line.number("time/step").orElse(0) - stages);
@@ -258,8 +258,8 @@ final class Plots {
 
     private static Map<String, String> ordered(String... metricsAndLabels) {
         Map<String, String> labels = new LinkedHashMap<>();
-        for (int place = 0; place < metricsAndLabels.length; place += 2) {
-            labels.put(metricsAndLabels[place], metricsAndLabels[place + 1]);
+        for (int index = 0; index < metricsAndLabels.length; index += 2) {
+            labels.put(metricsAndLabels[index], metricsAndLabels[index + 1]);
         }
         return labels;
     }

@@ -66,8 +66,8 @@ public final class ReportPage {
                 "%s %s, step %d (%s)".formatted(evaluator, isGraded ? "mean" : "pass@1", point.step(), point.phase()));
     }
 
-    private static String placement(String told) {
-        return told.isEmpty() ? "" : "<p>" + Markup.escape(told) + "</p>\n";
+    private static String placement(String message) {
+        return message.isEmpty() ? "" : "<p>" + Markup.escape(message) + "</p>\n";
     }
 
     private static String hints(List<MetricsLine> lines) {

@@ -39,27 +39,27 @@ public record EnvironmentSpec(EnvironmentRecipe recipe, Optional<RunFolder> run,
      * @param spec a run folder, a YAML file or inline YAML: one environment, or a recipe's keys
      * @throws RunException if it is invalid, or has no environment
      */
-    public static EnvironmentSpec read(RunResolutionContext around, String name, String spec, List<String> overrides) {
+    public static EnvironmentSpec read(RunResolutionContext context, String name, String spec, List<String> overrides) {
         ComponentRegistry components = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
-        RunFolders runs = new RunFolders(around.storage());
+        RunFolders runs = new RunFolders(context.storage());
         if (isPath(spec) && runs.isRun(spec)) {
             if (typeOfRun(runs, spec).isEmpty()) {
                 throw missing(spec);
             }
             return new EnvironmentSpec(
-                    new StoredPaths(around.storage(), runs.open(spec))
+                    new StoredPaths(context.storage(), runs.open(spec))
                             .resolve(new RecipeReader(components)
                                     .environment(spec + "/recipe.yaml", runs.recipe(spec), overrides)),
                     Optional.of(runs.open(spec)),
-                    around.storage());
+                    context.storage());
         }
         String source = isFile(spec) ? spec : name;
-        EnvironmentRecipe read = new RecipeReader(components, around)
-                .environment(source, isFile(spec) ? text(around.storage(), spec) : spec, overrides);
+        EnvironmentRecipe read = new RecipeReader(components, context)
+                .environment(source, isFile(spec) ? text(context.storage(), spec) : spec, overrides);
         if (read.environment() instanceof Environment.None) {
             throw missing(source);
         }
-        return new EnvironmentSpec(read, Optional.empty(), around.storage());
+        return new EnvironmentSpec(read, Optional.empty(), context.storage());
     }
 
     private static RunException missing(String source) {

@@ -104,13 +104,13 @@ public final class RunResolutionContext implements ResolutionContext {
         return ModelSource.resolve(storage, model).folder().spec().mediaType().startsWith("image/");
     }
 
-    private FileSchemaInference look(String path) {
+    private FileSchemaInference schemaInference(String path) {
         return new FileSchemaInference(storage, path, this::generatesImages);
     }
 
     @Override
     public OptionalLong rows(String path, String format) {
-        return dataFormat(format).map(look(path)::rows).orElse(OptionalLong.empty());
+        return dataFormat(format).map(schemaInference(path)::rows).orElse(OptionalLong.empty());
     }
 
     /** Returns the storage from which models and data are read. */
@@ -154,7 +154,7 @@ public final class RunResolutionContext implements ResolutionContext {
     @Override
     public EngineRecipe fitted(Recipe recipe, Set<Choice> open) {
         long reported = GpuSize.isAssumed(settings) ? executorGpu.getAsLong() : 0;
-        return new GpuFit(reported > 0 ? reported : GpuSize.promised(settings), TaskGpus.tasksPerGpu(settings))
+        return new GpuFit(reported > 0 ? reported : GpuSize.fromSettings(settings), TaskGpus.tasksPerGpu(settings))
                 .engine(RunMemory.of(recipe, storage), open);
     }
 
@@ -165,7 +165,7 @@ public final class RunResolutionContext implements ResolutionContext {
 
     @Override
     public String format(String path) {
-        return look(path).format().name().toLowerCase(Locale.ROOT);
+        return schemaInference(path).format().name().toLowerCase(Locale.ROOT);
     }
 
     @Override
@@ -173,7 +173,7 @@ public final class RunResolutionContext implements ResolutionContext {
         // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
         return dataFormat(format)
                 .map(known -> columns.computeIfAbsent(
-                        known + " " + path + models, key -> look(path).columns(known)))
+                        known + " " + path + models, key -> schemaInference(path).columns(known)))
                 .orElse(Map.of());
     }
 
@@ -222,14 +222,14 @@ public final class RunResolutionContext implements ResolutionContext {
                 query, asked -> withTables(session -> TableSchemaInference.columns(session, path, asked)));
     }
 
-    private <T> T withTables(Function<SparkSession, T> look) {
+    private <T> T withTables(Function<SparkSession, T> infer) {
         Optional<SparkSession> running = SparkSessions.running();
         if (running.isPresent()) {
-            return look.apply(running.get());
+            return infer.apply(running.get());
         }
         SparkSession catalogs = SparkSessions.catalogs(settings);
         try {
-            return look.apply(catalogs);
+            return infer.apply(catalogs);
         } finally {
             catalogs.stop();
         }
@@ -244,10 +244,10 @@ public final class RunResolutionContext implements ResolutionContext {
         for (PhaseRecipe phase : recipe.phases()) {
             if (phase.replays() && phase.task() instanceof Query query) {
                 String shown = OneLine.of(query.sql());
-                String objection = withTables(session -> RecordedSamples.objection(
+                String error = withTables(session -> RecordedSamples.findError(
                         TableSchemaInference.rows(session, shown, Query.over(RolloutTable.noRows(), query.sql()))));
-                if (!objection.isEmpty()) {
-                    throw RunException.input("%s, phases.%s.task: %s", objection, phase.name(), shown);
+                if (!error.isEmpty()) {
+                    throw RunException.input("%s, phases.%s.task: %s", error, phase.name(), shown);
                 }
             }
         }

@@ -42,14 +42,14 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
      * @throws RunException if one is invalid, or does not fit the other or the model
      */
     public SamplerRunner read(
-            RunResolutionContext around, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
-        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()), around);
+            RunResolutionContext context, ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
+        RecipeReader reader = new RecipeReader(ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin()), context);
         Sampler read =
-                yaml(around.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));
+                yaml(context.storage(), samplerName, sampler, (source, text) -> reader.sampler(source, text, settings));
         requireSupport(samplerName, read, model);
-        String objection = read.objection(model.mediaType());
-        if (!objection.isEmpty()) {
-            throw RunException.input("Invalid %s: %s", samplerName, objection);
+        String error = read.objection(model.mediaType());
+        if (!error.isEmpty()) {
+            throw RunException.input("Invalid %s: %s", samplerName, error);
         }
         model.modality().validate(read.settings());
         if (reward.isEmpty() && read.usesRewards()) {
@@ -60,7 +60,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
         }
         Optional<RewardRecipe> rewards = Optional.of(reward)
                 .filter(spec -> !spec.isEmpty())
-                .map(spec -> yaml(around.storage(), rewardName, spec, reader::rewards));
+                .map(spec -> yaml(context.storage(), rewardName, spec, reader::rewards));
         Set<String> channels = rewards.map(recipe -> recipe.rewards().keySet()).orElse(Set.of());
         new SamplerFit(SamplerRunner.MAX_SLOTS, samples, channels)
                 .contradictions(samplerName, read).stream().findFirst().ifPresent(sentence -> {
@@ -68,7 +68,7 @@ public record SamplerSpec(String samplerName, String sampler, String rewardName,
                 });
         return new SamplerRunner(
                 read,
-                rewards.map(recipe -> worker(recipe, model, around.storage(), seed))
+                rewards.map(recipe -> worker(recipe, model, context.storage(), seed))
                         .orElse(null));
     }
 

@@ -99,12 +99,12 @@ public final class ArmRuns implements ArmRunner {
     }
 
     /** Creates a runner that stores its runs under the target's root. */
-    public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, RunConsole screen) {
+    public ArmRuns(JavaSparkContext spark, Target target, Arms arms, RecipeWriter writer, RunConsole console) {
         this.spark = spark;
         this.target = target;
         this.arms = arms;
         this.writer = writer;
-        this.screen = screen;
+        this.screen = console;
         this.storage = new Storage(spark.hadoopConfiguration());
     }
 

@@ -49,7 +49,7 @@ public final class Evaluation {
     }
 
     /** Like {@link #run}, for the recipe's initial model. */
-    public static SortedMap<String, Measurement> ofBeginning(
+    public static SortedMap<String, Measurement> ofInitialModel(
             JavaSparkContext spark, Recipe recipe, RunFolder run, int step) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         Model model = Models.ofNodes(new StoredPaths(storage, run).resolve(recipe), storage)
@@ -106,13 +106,13 @@ public final class Evaluation {
                                                         spark,
                                                         new Path(temporary.folder(), "tables"),
                                                         run.map(RunFolder::tables),
-                                                        told -> {})
+                                                        message -> {})
                                                 .bind(recipe),
                                         model.spec(),
                                         data.filter(folder -> Datasets.areAt(storage, folder))
                                                 .map(new DriverFiles(spark)::readable)
                                                 .orElse(new Path(temporary.folder(), "task")),
-                                        told -> {}),
+                                        message -> {}),
                                 List.of(model.named("policy")),
                                 stop,
                                 StateStorage.inMemory(spark, recipe.engine().gradientTransport()),
@@ -140,7 +140,7 @@ public final class Evaluation {
 
     /** A model whose base does not fit the GPU is evaluated on the recipe's servers, as in training. */
     private static Recipe offloaded(JavaSparkContext spark, Recipe recipe, Storage storage) {
-        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && GpuSize.promised(spark.getConf()) > 0
+        return recipe.rollouts() instanceof RolloutsRecipe.Vllm && GpuSize.fromSettings(spark.getConf()) > 0
                 ? PlacedRun.on(spark, RunMemory.of(recipe, storage)).recipe()
                 : recipe;
     }

@@ -72,7 +72,7 @@ public final class RowCounts {
     private static List<Task> tasks(
             JavaSparkContext spark, Recipe recipe, Recipe part, PhaseRecipe phase, RunFolder folder) {
         if (!phase.hasOwnTask()) {
-            return RunData.opened(spark, recipe, folder, told -> {}).allNodes().values().stream()
+            return RunData.opened(spark, recipe, folder, message -> {}).allNodes().values().stream()
                     .map(NodeRecipe::task)
                     .toList();
         }
@@ -82,14 +82,14 @@ public final class RowCounts {
         ModelSpec model = Models.ofRun(part, new Storage(spark.hadoopConfiguration()), folder)
                 .get(0)
                 .spec();
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told -> {}).bind(part);
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), message -> {}).bind(part);
         return List.of(Datasets.opened(
                 spark,
                 phase.task(),
                 model,
                 RequiredColumns.of(bound, phase),
                 folder.dataOfPhase(phase.name()),
-                told -> {}));
+                message -> {}));
     }
 
     private static boolean isQuery(PhaseRecipe phase) {

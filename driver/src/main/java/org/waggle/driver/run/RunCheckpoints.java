@@ -126,8 +126,8 @@ final class RunCheckpoints {
         int kept = context.recipe().checkpoints().keepRollouts();
         if (kept > 0 && !draft.onlyForRecovery()) {
             RolloutTable table = new RolloutTable(storage, folder.rollouts());
-            table.cutUpTo(draft.step() - kept);
-            new OutputTable(table).files().cutUpTo(draft.step() - kept);
+            table.deleteUpTo(draft.step() - kept);
+            new OutputTable(table).files().deleteUpTo(draft.step() - kept);
         }
     }
 
@@ -161,8 +161,8 @@ final class RunCheckpoints {
     /** Removes everything after a step from the run folder's ledger and checkpoints. */
     void cutAfter(int step) {
         lease.check();
-        store.cutAfter(step);
-        ledger.cutAfter(step);
+        store.deleteAfter(step);
+        ledger.deleteAfter(step);
     }
 
     /** Loads a checkpoint's training state, and deletes all later checkpoints and ledger entries. */

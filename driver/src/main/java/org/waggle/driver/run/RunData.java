@@ -22,18 +22,18 @@ final class RunData {
     private RunData() {}
 
     /** Returns the recipe bound to the run's snapshots, which are written if they are missing. */
-    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> told) {
+    static Recipe opened(JavaSparkContext spark, Recipe recipe, RunFolder folder, Consumer<String> log) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         List<Model> models = Models.ofRun(recipe, storage, folder);
-        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), told).bind(recipe);
-        Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), told);
+        Recipe bound = new TableSnapshots(spark, folder.tables(), Optional.empty(), log).bind(recipe);
+        Recipe opened = Datasets.opened(spark, bound, models.get(0).spec(), folder.data(), log);
         for (Model model : models) {
             ModelSpec node = model.spec();
             Task own = opened.node(node.name()).task();
             if (DerivedTask.source(own) instanceof RowTask) {
                 opened = opened.withNodeTask(
                         node.name(),
-                        Datasets.opened(spark, own, node, RequiredColumns.of(recipe), folder.data(node.name()), told));
+                        Datasets.opened(spark, own, node, RequiredColumns.of(recipe), folder.data(node.name()), log));
             }
         }
         return opened;

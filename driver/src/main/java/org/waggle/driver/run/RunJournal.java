@@ -64,7 +64,7 @@ final class RunJournal implements Journal {
     private @Nullable Unsaved unsaved;
     private WeightedSums sums = new WeightedSums();
     private List<Long> versions = new ArrayList<>();
-    private long begun;
+    private long started;
     private boolean finished;
     private Lengths lengths;
 
@@ -150,7 +150,7 @@ final class RunJournal implements Journal {
         }
         clock.read(step.number() - 1);
         protection.beginStep().ifPresent(display::say);
-        begun = System.nanoTime();
+        started = System.nanoTime();
         sums = new WeightedSums();
         versions = new ArrayList<>();
     }
@@ -235,7 +235,7 @@ final class RunJournal implements Journal {
             if (step.isEvaluated()) {
                 evaluate();
             }
-            protection.endStep(secondsSince(begun), versions.size());
+            protection.endStep(secondsSince(started), versions.size());
             BestStepSelection selection = new BestStepSelection(
                     run, Stream.concat(lines.stream(), Stream.of(line())).toList());
             selection.requireMetrics();
@@ -245,11 +245,11 @@ final class RunJournal implements Journal {
             }
             OptionalInt best = selection.best();
             Optional<Manifest> checkpoint = draft(best);
-            numbers.put("time/step", secondsSince(begun));
+            numbers.put("time/step", secondsSince(started));
             write(line());
             earlyStop.ifPresent(display::say);
             checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
-            unsaved = checkpoint.isPresent() ? null : new Unsaved(step, lasting(step, policies), states, best);
+            unsaved = checkpoint.isPresent() ? null : new Unsaved(step, withoutExpiringReference(step, policies), states, best);
             written = true;
         }
 
@@ -284,8 +284,8 @@ final class RunJournal implements Journal {
      * Drops a reference policy that the next step refreshes, since that step may release it and then fail. A resumed
      * run repeats the refresh.
      */
-    private static Policies lasting(Step step, Policies policies) {
-        return step.phase().reference().isTakenAt(step.inPhase() + 1)
+    private static Policies withoutExpiringReference(Step step, Policies policies) {
+        return step.phase().reference().isRefreshedAt(step.inPhase() + 1)
                 ? policies.withReference(Optional.empty())
                 : policies;
     }
@@ -297,7 +297,7 @@ final class RunJournal implements Journal {
 
     /** Adds the step's timing and throughput metrics, excluding evaluation and checkpointing. */
     private void timing(Step step, SortedMap<String, Double> numbers, Experience experience) {
-        double seconds = secondsSince(begun);
+        double seconds = secondsSince(started);
         StageClock.Reading reading = clock.read(step.number());
         reading.secondsByStage().forEach((stage, time) -> numbers.put("time/" + stage, time));
         numbers.put("time/driver", Math.max(0, seconds - reading.busySeconds()));
@@ -355,7 +355,7 @@ final class RunJournal implements Journal {
 
     private void write(MetricsLine line) {
         List<String> begun = new ArrayList<>(hints.next(line));
-        begun.addAll(trackers.told());
+        begun.addAll(trackers.drainMessages());
         MetricsLine complete = line.withHints(begun);
         lines.add(complete);
         log.append(complete.toJson());

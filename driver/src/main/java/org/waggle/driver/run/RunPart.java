@@ -67,7 +67,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
             if (own.phases().get(0).judgesItself(own) && goingOn.trained() instanceof Pretrained start) {
                 folders.put(model, start.path());
             }
-            RunPart part = new RunPart(withJudges(goingOn, folders, asksRewards(own)), from, to, Map.copyOf(folders));
+            RunPart part = new RunPart(withJudges(goingOn, folders, usesTopLevelRewards(own)), from, to, Map.copyOf(folders));
             // Validate each phase's own rewards now, rather than when the phase starts.
             own.phases().stream()
                     .filter(phase -> !phase.rewards().isEmpty())
@@ -96,7 +96,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
     }
 
     /** Returns whether any phase trains on the recipe's top-level rewards rather than its own. */
-    private static boolean asksRewards(Recipe recipe) {
+    private static boolean usesTopLevelRewards(Recipe recipe) {
         return recipe.phases().stream()
                 .anyMatch(phase -> phase.signals().contains(TrainingSignal.REWARDS)
                         && phase.rewards().isEmpty());
@@ -150,7 +150,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
 
         try {
             of(recipe, step -> new Path("checkpoint"));
-            return new JudgePlan(recipe, storage).objection().or(() -> OffloadSupport.objection(recipe, storage));
+            return new JudgePlan(recipe, storage).findError().or(() -> OffloadSupport.findError(recipe, storage));
         } catch (RunException e) {
             return Optional.of(new DeferredRecipeError("rewards", String.valueOf(e.getMessage())));
         }

@@ -25,19 +25,19 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
      *
      * @throws RunException if the weights do not fit the GPU
      */
-    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole screen) {
+    static RunPlacement of(JavaSparkContext spark, Recipe recipe, RunConsole console) {
         Storage storage = new Storage(spark.hadoopConfiguration());
         RunMemory memory;
         try {
             memory = RunMemory.of(recipe, storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
-            screen.say("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
+            console.say("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
             return new RunPlacement(recipe, Optional.empty());
         }
         PlacedRun placed = PlacedRun.on(spark, memory);
         new MemoryCheck(placed).requireGpu();
-        new MemoryReport(placed).atStart().forEach(screen::say);
+        new MemoryReport(placed).atStart().forEach(console::say);
         return new RunPlacement(placed.recipe(), Optional.of(placed));
     }
 

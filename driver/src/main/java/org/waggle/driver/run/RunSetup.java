@@ -44,9 +44,9 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
     }
 
     /** Creates a run on newly arrived data, or returns empty if there are fewer than {@code minProblems} problems. */
-    Optional<RunFolder> of(Path root, DataIncrement arrivals, int minProblems) {
+    Optional<RunFolder> of(Path root, DataIncrement increment, int minProblems) {
         ModelSpec model = Models.ofNodes(recipe, storage()).get(0).spec();
-        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), arrivals), minProblems);
+        return of(root, folder -> Datasets.arrived(spark, recipe, model, folder.data(), increment), minProblems);
     }
 
     /** Writes the run's data before the recipe's datasets are opened, and returns the number of problems. */
@@ -59,7 +59,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         Storage storage = storage();
         Components.find(recipe, SetupCheck.class).forEach(SetupCheck::checkSetup);
         Recipe prepared = new ClusterResources(spark).prepare(recipe);
-        if (GpuSize.promised(spark.getConf()) > 0) {
+        if (GpuSize.fromSettings(spark.getConf()) > 0) {
             new MemoryCheck(PlacedRun.on(spark, RunMemory.of(recipe, storage))).requireGpu();
         }
         RunFolder folder = RunFolder.create(storage, root);
@@ -82,7 +82,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
                 deleteData(storage, folder);
                 return false;
             }
-            Recipe opened = RunData.opened(spark, recipe, folder, told -> {});
+            Recipe opened = RunData.opened(spark, recipe, folder, message -> {});
             checkEnvironment(storage, opened);
             ReferenceCheck.prepare(opened, storage, folder);
             checkLaterData(storage);
@@ -108,7 +108,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
                                     model,
                                     RequiredColumns.of(part, phase),
                                     data.folder(),
-                                    told -> {});
+                                    message -> {});
                         }
                     });
         }

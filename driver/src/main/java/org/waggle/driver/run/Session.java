@@ -57,7 +57,7 @@ record Session(
     /**
      * Opens a session for a recipe whose nodes have the given models.
      *
-     * @param holding how the training state is stored
+     * @param stateStorage how the training state is stored
      * @param code is closed with the session
      */
     static Session open(
@@ -65,7 +65,7 @@ record Session(
             Recipe recipe,
             List<Model> models,
             StopSignal stop,
-            StateStorage holding,
+            StateStorage stateStorage,
             RunCode code) {
         models.forEach(model -> HubShipping.ship(spark, model));
         NodeModels specs = new NodeModels(
@@ -77,7 +77,7 @@ record Session(
                 UUID.randomUUID().toString(),
                 Transfers.broadcast(spark, specs),
                 stop,
-                holding,
+                stateStorage,
                 Replication.of(recipe.engine(), specs),
                 code,
                 Optional.empty());

@@ -26,32 +26,32 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
      * Returns the longest proper prefix of a recipe's phases that another arm shares and that can run alone, if any.
      */
     Optional<Recipe> of(Recipe recipe) {
-        int most = arms.stream().mapToInt(arm -> alike(recipe, arm)).max().orElse(0);
-        return IntStream.iterate(most, count -> count > 0, count -> count - 1)
-                .filter(count -> standsAlone(recipe, count))
-                .mapToObj(count -> beginning(recipe, count))
+        int max = arms.stream().mapToInt(arm -> commonPhases(recipe, arm)).max().orElse(0);
+        return IntStream.iterate(max, count -> count > 0, count -> count - 1)
+                .filter(count -> isSelfContained(recipe, count))
+                .mapToObj(count -> firstPhases(recipe, count))
                 .findFirst();
     }
 
     /** Returns the number of leading phases that both share, or 0 if that is all of {@code recipe}. */
-    private int alike(Recipe recipe, Recipe arm) {
-        int most = Math.min(recipe.phases().size(), arm.phases().size());
+    private int commonPhases(Recipe recipe, Recipe arm) {
+        int max = Math.min(recipe.phases().size(), arm.phases().size());
         int count = 0;
-        while (count < most && text(recipe, count + 1).equals(text(arm, count + 1))) {
+        while (count < max && text(recipe, count + 1).equals(text(arm, count + 1))) {
             count++;
         }
         return count == recipe.phases().size() ? 0 : count;
     }
 
     private String text(Recipe recipe, int count) {
-        return writer.write(beginning(recipe, count));
+        return writer.write(firstPhases(recipe, count));
     }
 
     /**
      * Returns the recipe cut to its first phases. Rollouts record the recipe's name, so only a prefix without rollouts
      * gets a common name, which lets differently named recipes share it.
      */
-    private static Recipe beginning(Recipe recipe, int count) {
+    private static Recipe firstPhases(Recipe recipe, int count) {
         List<PhaseRecipe> phases = recipe.phases().subList(0, count);
         boolean hasSamples =
                 phases.stream().anyMatch(phase -> phase.failedReward().isPresent());
@@ -62,20 +62,20 @@ record SharedPhases(Collection<Recipe> arms, RecipeWriter writer) {
      * Returns whether the first phases behave the same without the later ones. A later phase's critic, for example,
      * exists from the start of its part.
      */
-    private static boolean standsAlone(Recipe recipe, int count) {
+    private static boolean isSelfContained(Recipe recipe, int count) {
         String trained = recipe.phases().get(count - 1).model();
-        List<Recipe> parts = beginning(recipe, count).parts();
+        List<Recipe> parts = firstPhases(recipe, count).parts();
         int last = parts.size() - 1;
         return ValueHead.of(trained, parts.get(last))
                         .equals(ValueHead.of(trained, recipe.parts().get(last)))
-                && !asksUntrained(recipe, count);
+                && !usesUntrainedModel(recipe, count);
     }
 
     /**
      * Returns whether a reward uses a pretrained model that only later phases train. Without those phases, the model
      * would be treated as ready to score.
      */
-    private static boolean asksUntrained(Recipe recipe, int count) {
+    private static boolean usesUntrainedModel(Recipe recipe, int count) {
         Set<String> asked = new HashSet<>();
         recipe.rewards()
                 .values()

@@ -34,7 +34,7 @@ import org.waggle.executor.model.Model;
 import org.waggle.executor.policy.ModelSpec;
 
 /** The summary printed when a run starts or resumes: its size and folder, and hints about its data and hardware. */
-record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, RunConsole screen) {
+record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, Storage storage, RunConsole console) {
     /**
      * Runs the startup checks and prints the summary.
      *
@@ -42,8 +42,8 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
      * @param isNextPart whether this process has just finished the preceding part of the run
      */
     void say(Session session, int finished, boolean isNextPart) {
-        screen.say(size(session, finished, isNextPart));
-        tellPlacement(session);
+        console.say(size(session, finished, isNextPart));
+        printPlacement(session);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
         hint(ServerLimits.slotsHint(session.context()));
@@ -51,7 +51,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         hint(GuidedTraining.hint(session.context().recipe()));
         SkippedRewards.hints(session.context().recipe()).forEach(this::hint);
         new StoredCode(storage, folder).hints(recipe).forEach(this::hint);
-        hint(TemplateDateHint.told(session.context().recipe(), session.models()));
+        hint(TemplateDateHint.message(session.context().recipe(), session.models()));
         hint(EvaluationStage.fewer(session.context().recipe()));
         hint(Validation.hint(session.context().recipe()));
         if (finished == 0) {
@@ -85,24 +85,24 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                                 session.context(),
                                 phase,
                                 opened.node(model.name()).task())
-                        .forEach(screen::say);
+                        .forEach(console::say);
             }
         }
     }
 
-    private void tellPlacement(Session session) {
-        String told = Placement.on(spark.getConf(), session.context().recipe()).told();
+    private void printPlacement(Session session) {
+        String message = Placement.on(spark.getConf(), session.context().recipe()).describe();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
-            screen.say(told);
+            console.say(message);
         }
-        storage.replace(folder.placement(), told.getBytes(StandardCharsets.UTF_8));
+        storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
         hint(storage.weakness(folder.root()));
         hint(ExclusiveCreate.weakness(storage, folder.lease())
                 .map(weakness -> weakness + "; " + ExclusiveCreate.REMEDY)
                 .orElse(""));
         String gpu = GpuStage.onExecutor(session.context());
         if (!gpu.isEmpty()) {
-            screen.say(gpu);
+            console.say(gpu);
         }
         hint(PrecisionStage.onExecutor(session.context()));
     }
@@ -119,7 +119,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
 
     void hint(String warning) {
         if (!warning.isEmpty()) {
-            screen.say("hint: " + warning);
+            console.say("hint: " + warning);
         }
     }
 

@@ -27,26 +27,26 @@ public final class TemplateDateHint {
      * @param recipe supplies each task's first problem; datasets that are not open yet are skipped
      * @param models the models of its nodes
      */
-    public static String told(Recipe recipe, List<Model> models) {
+    public static String message(Recipe recipe, List<Model> models) {
         return models.stream()
                 .filter(model ->
                         !(DerivedTask.source(recipe.node(model.spec().name()).task()) instanceof RowTask))
-                .map(model -> told(recipe, model.spec()))
+                .map(model -> message(recipe, model.spec()))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse("");
     }
 
-    private static Optional<String> told(Recipe recipe, ModelSpec model) {
+    private static Optional<String> message(Recipe recipe, ModelSpec model) {
         Problem problem = Guarded.of(
                         recipe.node(model.name()).task(), recipe.engine().componentTimeoutSeconds())
                 .ask("training problem 0", it -> it.problem(new Seed(recipe.seed()), Split.TRAIN, 0));
         Prompts prompts = TokenizerCache.prompts(model);
-        if (!prompts.askForDay(problem)) {
+        if (!prompts.usesDate(problem)) {
             return Optional.empty();
         }
         String day = DateTimeFormatter.ofPattern("d MMMM uuuu", Locale.ENGLISH).format(LocalDate.now(Prompts.DAY));
-        String remedy = prompts.variableOfDay(problem)
+        String remedy = prompts.dateVariable(problem)
                 .map(name -> "to change the date, set %s in models.%s.prompts.variables"
                         .formatted(name, recipe.node(model.name()).model()))
                 .orElse("the template has no variable to override it");

@@ -77,7 +77,7 @@ record PromotionGate(JavaSparkContext spark, Recipe series, Recipe recipe, Serie
             return score(model(best, promoted.get().step()), run, step);
         }
         return value(
-                Evaluation.ofBeginning(spark, recipe.withSeedAndModel(recipe.seed(), series.trained()), run, step));
+                Evaluation.ofInitialModel(spark, recipe.withSeedAndModel(recipe.seed(), series.trained()), run, step));
     }
 
     private double score(Model model, RunFolder run, int step) {

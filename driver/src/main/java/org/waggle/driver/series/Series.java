@@ -32,7 +32,7 @@ public final class Series {
     private final SeriesFolder folder;
     private final Recipe recipe;
     private final RecipeTexts texts;
-    private final RunConsole screen;
+    private final RunConsole console;
     private final Storage storage;
     private final StopSignal training;
     private volatile boolean stopped;
@@ -42,12 +42,12 @@ public final class Series {
      *
      * @param recipe the recipe for its next run
      */
-    public Series(JavaSparkContext spark, SeriesFolder folder, Recipe recipe, RecipeTexts texts, RunConsole screen) {
+    public Series(JavaSparkContext spark, SeriesFolder folder, Recipe recipe, RecipeTexts texts, RunConsole console) {
         this.spark = spark;
         this.folder = folder;
         this.recipe = recipe;
         this.texts = texts;
-        this.screen = screen;
+        this.console = console;
         this.storage = new Storage(spark.hadoopConfiguration());
         this.training = StopSignal.of(spark);
     }
@@ -79,7 +79,7 @@ public final class Series {
                 finish(history, history.open().orElse(history.next()), leases);
             }
             right.check();
-            SeriesResult outcome = nothing.orElseGet(this::settled);
+            SeriesResult outcome = nothing.orElseGet(this::finishRun);
             outcome.write(storage, folder.outcome());
             return outcome;
         } catch (Exception e) {
@@ -109,7 +109,7 @@ public final class Series {
     }
 
     /** Updates the promoted model, prunes old runs and returns the last run's outcome. */
-    private SeriesResult settled() {
+    private SeriesResult finishRun() {
         SeriesHistory closed = SeriesHistory.of(storage, folder);
         closed.promoted().ifPresent(this::point);
         prune(closed);
@@ -131,7 +131,7 @@ public final class Series {
 
     private void train(RunFolder run, Recipe own, Lease lease, TimeLimit clock) {
         try {
-            new TrainingRun(spark, own, run, screen, training).run(lease);
+            new TrainingRun(spark, own, run, console, training).run(lease);
         } catch (RunException e) {
             if (e.kind() != FailureKind.STOPPED || stopped || !clock.isOver()) {
                 throw e;

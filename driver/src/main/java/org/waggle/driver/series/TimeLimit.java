@@ -28,7 +28,7 @@ final class TimeLimit implements AutoCloseable {
      */
     TimeLimit(Duration left, StopSignal stop, BooleanSupplier hasStep) {
         looks = clock.scheduleWithFixedDelay(
-                () -> look(stop, hasStep), Math.max(0, left.toMillis()), POLL_MILLIS, TimeUnit.MILLISECONDS);
+                () -> poll(stop, hasStep), Math.max(0, left.toMillis()), POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a limit that never expires. */
@@ -36,7 +36,7 @@ final class TimeLimit implements AutoCloseable {
         return new TimeLimit(Duration.ofDays(Short.MAX_VALUE), StopSignal.never(), () -> false);
     }
 
-    private void look(StopSignal stop, BooleanSupplier hasStep) {
+    private void poll(StopSignal stop, BooleanSupplier hasStep) {
         if (!over && hasStep.getAsBoolean()) {
             over = true;
             stop.request();

@@ -22,7 +22,7 @@ public final class ConfiguredCluster {
     /** Returns the cluster that a configuration describes. */
     public static Cluster of(SparkConf conf) {
         String master = conf.get("spark.master");
-        boolean hasGpus = GpuSize.promised(conf) > 0;
+        boolean hasGpus = GpuSize.fromSettings(conf) > 0;
         if (SparkSessions.isOneProcess(conf)) {
             Matcher cores = LOCAL.matcher(master);
             int own = Runtime.getRuntime().availableProcessors();

@@ -44,25 +44,25 @@ public final class EveryExecutor {
      */
     public record Answer<R>(String executor, String host, R value) implements Serializable {
         /** Returns the executor's display name. */
-        public String place() {
-            return placeOf(executor, host);
+        public String displayName() {
+            return displayNameOf(executor, host);
         }
     }
 
     /** Returns this JVM's display name. */
-    public static String place() {
+    public static String displayName() {
         BlockManagerId here = SparkEnv.get().blockManager().blockManagerId();
-        return placeOf(here.executorId(), here.host());
+        return displayNameOf(here.executorId(), here.host());
     }
 
     /** Returns the display names of the registered executors. */
-    public static List<String> places(JavaSparkContext spark) {
+    public static List<String> displayNames(JavaSparkContext spark) {
         return present(spark).stream()
-                .map(id -> placeOf(id.executorId(), id.host()))
+                .map(id -> displayNameOf(id.executorId(), id.host()))
                 .toList();
     }
 
-    private static String placeOf(String executor, String host) {
+    private static String displayNameOf(String executor, String host) {
         return executor.equals("driver") ? "driver" : "executor %s (%s)".formatted(executor, host);
     }
 
@@ -71,7 +71,7 @@ public final class EveryExecutor {
      *
      * @return the results, sorted by executor ID; executors that stayed busy throughout are missing
      */
-    public static <R> List<Answer<R>> ask(JavaSparkContext spark, Question<R> question) {
+    public static <R> List<Answer<R>> runOnEach(JavaSparkContext spark, Question<R> question) {
         // A session's first job waits for its executors to register.
         spark.parallelize(List.of(0), 1).count();
         Map<String, Answer<R>> answers = new TreeMap<>();
@@ -86,13 +86,13 @@ public final class EveryExecutor {
             if (round > 0) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
-            ask(spark, question, missing).forEach(answer -> answers.put(answer.executor(), answer));
+            runOnEach(spark, question, missing).forEach(answer -> answers.put(answer.executor(), answer));
         }
         return List.copyOf(answers.values());
     }
 
     /** Each executor gets a job of its own, because among several tasks Spark would give the slowest to another. */
-    private static <R> List<Answer<R>> ask(
+    private static <R> List<Answer<R>> runOnEach(
             JavaSparkContext spark, Question<R> question, List<BlockManagerId> executors) {
         return Transfers.collectEach(executors.stream()
                 .map(id -> answerOf(spark, question, id.executorId(), id.host()))

@@ -21,20 +21,20 @@ public final class GpuSize {
     private GpuSize() {}
 
     /** Returns the size by the settings alone, without asking an executor. */
-    public static long promised(SparkConf conf) {
-        String asked = conf.get(TaskGpus.ASKED, "");
-        if (asked.equals(Libtorch.NO_GPU)) {
+    public static long fromSettings(SparkConf conf) {
+        String requested = conf.get(TaskGpus.GPU_SETTING, "");
+        if (requested.equals(Libtorch.NO_GPU)) {
             return 0;
         }
         if (SparkSessions.isOneProcess(conf)) {
-            return stated(conf).orElseGet(() -> of(Libtorch.gpu(asked)));
+            return stated(conf).orElseGet(() -> of(Libtorch.gpu(requested)));
         }
         return TaskGpus.each(conf) == 0 ? 0 : stated(conf).orElse(ASSUMED);
     }
 
-    /** Returns whether {@link #promised} is only an assumption. */
+    /** Returns whether {@link #fromSettings} is only an assumption. */
     public static boolean isAssumed(SparkConf conf) {
-        return !SparkSessions.isOneProcess(conf) && stated(conf).isEmpty() && promised(conf) > 0;
+        return !SparkSessions.isOneProcess(conf) && stated(conf).isEmpty() && fromSettings(conf) > 0;
     }
 
     /** Returns how much of a GPU of so many bytes the run may use. */

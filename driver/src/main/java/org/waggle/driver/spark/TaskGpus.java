@@ -18,7 +18,7 @@ public final class TaskGpus {
     static final String TASK_AMOUNT = "spark.task.resource.gpu.amount";
 
     /** The setting that holds the value of {@code --gpu}. */
-    public static final String ASKED = "spark.waggle.gpu";
+    public static final String GPU_SETTING = "spark.waggle.gpu";
 
     /** The GPUs of the task that a helper thread works for. */
     private static final ThreadLocal<List<String>> INHERITED = ThreadLocal.withInitial(List::of);
@@ -57,12 +57,12 @@ public final class TaskGpus {
      */
     public static OptionalInt ofTask() {
         SparkConf conf = SparkEnv.get().conf();
-        String asked = conf.get(ASKED, "");
+        String requested = conf.get(GPU_SETTING, "");
         if (SparkSessions.isOneProcess(conf)) {
-            return Libtorch.gpu(asked);
+            return Libtorch.gpu(requested);
         }
         List<String> given = addresses();
-        if (given.isEmpty() || asked.equals(Libtorch.NO_GPU)) {
+        if (given.isEmpty() || requested.equals(Libtorch.NO_GPU)) {
             return OptionalInt.empty();
         }
         int address = Integer.parseInt(given.get(0));

@@ -19,7 +19,7 @@ public final class BatchInvarianceStage {
 
     /** Returns a warning if sampling is not batch-invariant on this machine, or else an empty string. */
     public static String here(Modality model, AdapterRecipe adapter, EngineRecipe engine) {
-        return told(tried(model, adapter, engine), engine);
+        return message(tried(model, adapter, engine), engine);
     }
 
     /**
@@ -34,7 +34,7 @@ public final class BatchInvarianceStage {
                 .parallelize(List.of(0), 1)
                 .map(any -> TaskGpus.ofTask().isPresent() ? 0 : tried(model, adapter, engine))
                 .first();
-        return told(first, engine);
+        return message(first, engine);
     }
 
     /**
@@ -48,7 +48,7 @@ public final class BatchInvarianceStage {
         return model.firstBatchDifference(settings);
     }
 
-    static String told(int first, EngineRecipe engine) {
+    static String message(int first, EngineRecipe engine) {
         return first == 0
                 ? ""
                 : "%s sampling is not batch-invariant on this hardware (observed with %d sequences): the run is reproducible, but changing lanes or slots changes the samples"

@@ -18,7 +18,7 @@ public final class Batches {
     private Batches() {}
 
     /** Encodes rows in order as at least one batch. A batch exceeds 64 MiB of attachments only if its one row does. */
-    public static <T> List<ArrowBatch> cut(
+    public static <T> List<ArrowBatch> split(
             List<T> rows, ToLongFunction<T> attached, Function<List<T>, ArrowBatch> encode) {
         List<ArrowBatch> batches = new ArrayList<>();
         int from = 0;
@@ -42,7 +42,7 @@ public final class Batches {
         return byBucket(rows, bucket, row -> 0, encode);
     }
 
-    /** Groups rows by bucket, preserving their order, with each bucket {@link #cut} into batches. */
+    /** Groups rows by bucket, preserving their order, with each bucket {@link #split} into batches. */
     public static <T> Iterator<Tuple2<Integer, ArrowBatch>> byBucket(
             List<T> rows,
             Function<T, Integer> bucket,
@@ -52,7 +52,7 @@ public final class Batches {
         rows.forEach(row -> buckets.computeIfAbsent(bucket.apply(row), key -> new ArrayList<>())
                 .add(row));
         return buckets.entrySet().stream()
-                .flatMap(entry -> cut(entry.getValue(), attached, encode).stream()
+                .flatMap(entry -> split(entry.getValue(), attached, encode).stream()
                         .map(batch -> new Tuple2<>(entry.getKey(), batch)))
                 .iterator();
     }

@@ -73,14 +73,14 @@ public final class CheckpointStage {
         context.describe("load checkpoint");
         List<InitialWeights> weights = sources(folder, "");
         StoredMoments moments = moments(folder);
-        ShardLayout cut = cut();
+        ShardLayout layout = shardLayout();
         return updateStage.keep(
                 version,
                 updates,
                 shards().map(shard -> moments.read(
                         shard,
-                        cut.from(shard),
-                        weights.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
+                        layout.from(shard),
+                        weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Returns where a checkpoint keeps the reference policy of the model in one of its folders. */
@@ -125,10 +125,10 @@ public final class CheckpointStage {
 
     /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
     private JavaRDD<WeightShard> master(Policies policies) {
-        StateStorage holding = context.holding();
+        StateStorage stateStorage = context.holding();
         return context.engine().precision() == Precision.FLOAT32
                 ? policies.weights()
-                : policies.optimizer().map(shard -> holding.weights(shard, Precision.FLOAT32));
+                : policies.optimizer().map(shard -> stateStorage.weights(shard, Precision.FLOAT32));
     }
 
     private List<ChecksummedFile> saveMoments(Path folder, JavaRDD<StateShard> state) {
@@ -138,7 +138,7 @@ public final class CheckpointStage {
 
     private StoredMoments moments(Path folder) {
         List<String> names = context.specs().stream().map(ModelSpec::name).toList();
-        return new StoredMoments(hadoop, folder.toString(), names, cut());
+        return new StoredMoments(hadoop, folder.toString(), names, shardLayout());
     }
 
     private List<InitialWeights> sources(Path folder, String suffix) {
@@ -149,8 +149,8 @@ public final class CheckpointStage {
         return List.copyOf(sources);
     }
 
-    private ShardLayout cut() {
-        return context.cut();
+    private ShardLayout shardLayout() {
+        return context.shardLayout();
     }
 
     private JavaRDD<Integer> shards() {

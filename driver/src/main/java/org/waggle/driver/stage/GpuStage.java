@@ -23,16 +23,16 @@ public final class GpuStage {
         context.describe("GPU self-test");
         return context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> told(oneProcess))
+                .map(any -> describe(oneProcess))
                 .first();
     }
 
-    private static String told(boolean oneProcess) {
+    private static String describe(boolean oneProcess) {
         OptionalInt gpu = TaskGpus.ofTask();
         if (gpu.isPresent()) {
             CudaDriver.Gpu taken = CudaDriver.gpus().get(gpu.getAsInt());
             return "computes on GPU %d%s: %s"
-                    .formatted(gpu.getAsInt(), oneProcess ? "" : " of an executor", taken.told());
+                    .formatted(gpu.getAsInt(), oneProcess ? "" : " of an executor", taken.describe());
         }
         Libtorch torch = Libtorch.loaded();
         return torch.gpus() > 0

@@ -68,27 +68,27 @@ public final class GradientStage {
         int first = update * lanes.nodes() * lanes.perNode();
         return reduce(
                 policies,
-                handover -> GatherRdd.of(
+                transfer -> GatherRdd.of(
                         experience.items(),
                         first,
                         policies.withReferenceWeights(),
                         lanes,
-                        lane(workers, policies, reference, handover)));
+                        lane(workers, policies, reference, transfer)));
     }
 
     private LaneWork lane(
             List<GradientWorker> workers,
             Policies policies,
             ReferenceRecipe reference,
-            LocalGradientTransfer handover) {
+            LocalGradientTransfer transfer) {
         return new LaneWork(
                 List.copyOf(workers),
                 PolicyGather.of(context, policies),
                 LaneReference.of(context, policies, reference),
-                context.cut(),
+                context.shardLayout(),
                 context.engine().gradientTransport(),
                 context.holding(),
-                handover);
+                transfer);
     }
 
     /**
@@ -100,29 +100,29 @@ public final class GradientStage {
      */
     public Gradient reduce(
             Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
-        LocalGradientTransfer handover = context.holding().handover();
-        JavaRDD<GradientShard> arriving = GradientShuffle.byShard(parts.apply(handover), context.shards());
-        return sum(ColocatedRdd.of(policies.optimizer(), arriving), handover);
+        LocalGradientTransfer transfer = context.holding().handover();
+        JavaRDD<GradientShard> arriving = GradientShuffle.byShard(parts.apply(transfer), context.shards());
+        return sum(ColocatedRdd.of(policies.optimizer(), arriving), transfer);
     }
 
-    private Gradient sum(JavaRDD<GradientShard> arriving, LocalGradientTransfer handover) {
-        ShardLayout cut = context.cut();
-        StateStorage holding = context.holding();
+    private Gradient sum(JavaRDD<GradientShard> arriving, LocalGradientTransfer transfer) {
+        ShardLayout layout = context.shardLayout();
+        StateStorage stateStorage = context.holding();
         // One replica suffices: it lasts one update, and can be summed again from the lanes' parts.
         JavaRDD<ReducedShard> reduced = Transfers.persist(
-                arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(holding, cut, shard, arrived), true),
+                arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(stateStorage, layout, shard, arrived), true),
                 StorageLevel.MEMORY_AND_DISK());
         List<ReducedShard.Partial> partials = Transfers.collect(reduced.map(ReducedShard::partial)).stream()
                 .sorted(Comparator.comparingInt(ReducedShard.Partial::index))
                 .toList();
-        return new Gradient(reduced, partials, handover);
+        return new Gradient(reduced, partials, transfer);
     }
 
     private static Iterator<ReducedShard> reduce(
-            StateStorage holding, ShardLayout cut, int shard, Iterator<GradientShard> arrived) {
+            StateStorage stateStorage, ShardLayout layout, int shard, Iterator<GradientShard> arrived) {
         List<GradientShard> parts = new ArrayList<>();
         arrived.forEachRemaining(parts::add);
-        return List.of(holding.sum(shard, cut.length(shard), parts)).iterator();
+        return List.of(stateStorage.sum(shard, layout.length(shard), parts)).iterator();
     }
 
     /**
@@ -130,14 +130,14 @@ public final class GradientStage {
      *
      * @param shards the shards, one per partition
      * @param partials the driver's summary of each shard, in shard order
-     * @param handover carried the lanes' contributions to the sum
+     * @param transfer carried the lanes' contributions to the sum
      */
     public record Gradient(
-            JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, LocalGradientTransfer handover)
+            JavaRDD<ReducedShard> shards, List<ReducedShard.Partial> partials, LocalGradientTransfer transfer)
             implements AutoCloseable {
         /** Must be called once this gradient has been applied. */
         public void spent() {
-            handover.finish();
+            transfer.finish();
         }
 
         @Override
@@ -151,10 +151,10 @@ public final class GradientStage {
             List<GradientWorker> workers,
             PolicyGather policy,
             LaneReference reference,
-            ShardLayout cut,
+            ShardLayout layout,
             GradientTransport transport,
-            StateStorage holding,
-            LocalGradientTransfer handover)
+            StateStorage stateStorage,
+            LocalGradientTransfer transfer)
             implements GatherRdd.LaneFunction<ArrowBatch, Tuple2<Integer, GradientShard>> {
         @Override
         public Iterator<Tuple2<Integer, GradientShard>> apply(
@@ -180,21 +180,21 @@ public final class GradientStage {
                     TOKENS,
                     items.stream().mapToDouble(TrainingItem::totalLength).sum(),
                     0);
-            return cut.shardsOf(node)
-                    .map(shard -> new Tuple2<>(shard, handover.leave(shard, part(lane, shard, gradient, sums))))
+            return layout.shardsOf(node)
+                    .map(shard -> new Tuple2<>(shard, transfer.leave(shard, part(lane, shard, gradient, sums))))
                     .iterator();
         }
 
         private GradientShard part(int lane, int shard, GradientAccumulator gradient, WeightedSums sums) {
-            GradientValues values = holding.gradient(gradient, cut.from(shard), cut.from(shard) + cut.length(shard));
-            return new GradientShard(lane, values, transport, cut.isFirst(shard) ? sums : new WeightedSums());
+            GradientValues values = stateStorage.gradient(gradient, layout.from(shard), layout.from(shard) + layout.length(shard));
+            return new GradientShard(lane, values, transport, layout.isFirst(shard) ? sums : new WeightedSums());
         }
 
         private void release(GradientAccumulator gradient, TaskContext task) {
             if (task.isFailed()) {
                 gradient.close();
             } else {
-                handover.freeing(gradient::close);
+                transfer.freeing(gradient::close);
             }
         }
     }

@@ -37,14 +37,14 @@ public final class InitialStage {
     public Policies fresh(List<InitialWeights> weights, long version) {
         context.describe("initial weights");
         List<InitialWeights> sources = List.copyOf(weights);
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         return updateStage.keep(
                 version,
                 0,
                 shards().map(shard -> StateShard.fresh(
                         shard,
-                        cut.from(shard),
-                        sources.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
+                        layout.from(shard),
+                        sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Returns the same weights with fresh optimizer state, for a new phase. The given policies are not released. */
@@ -60,13 +60,13 @@ public final class InitialStage {
     /** Loads and persists each node's weights as a reference policy. */
     public JavaRDD<WeightShard> reference(List<InitialWeights> weights) {
         List<InitialWeights> sources = List.copyOf(weights);
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         List<Precision> precisions = context.precisions();
         return keep(shards().map(shard -> WeightShard.of(
-                precisions.get(cut.node(shard)),
+                precisions.get(layout.node(shard)),
                 shard,
-                cut.from(shard),
-                sources.get(cut.node(shard)).read(cut.from(shard), cut.length(shard)))));
+                layout.from(shard),
+                sources.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
     /** Persists a copy of the current weights as a reference policy. */

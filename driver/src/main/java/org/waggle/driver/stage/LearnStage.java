@@ -106,7 +106,7 @@ public final class LearnStage {
                     StepContext own = when.with(id.under(when.seed()));
                     observations.put(
                             id,
-                            reward.askPatiently(
+                            reward.callWithoutTimeout(
                                     "group " + id, it -> it.observe(group.at(group.places()), state.value(), own)));
                 }
             }
@@ -114,7 +114,7 @@ public final class LearnStage {
         }
 
         byte[] after(int step, SortedMap<GroupId, byte[]> observations, StepContext when) {
-            return reward.askPatiently(
+            return reward.callWithoutTimeout(
                     "step %d, node %d".formatted(step, node),
                     it -> it.after(state.value(), List.copyOf(observations.values()), when));
         }

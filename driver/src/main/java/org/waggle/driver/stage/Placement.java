@@ -37,22 +37,22 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
      * @throws RunException if the cluster does not support the requested placement
      */
     public static Placement on(SparkConf conf, Recipe recipe) {
-        PlacementRecipe asked = recipe.engine().placement();
-        Placement placement = on(conf, asked);
-        boolean needsGpu = asked == PlacementRecipe.AUTO
+        PlacementRecipe requested = recipe.engine().placement();
+        Placement placement = on(conf, requested);
+        boolean needsGpu = requested == PlacementRecipe.AUTO
                 && placement.scoring().isPresent()
                 && !new ComponentModels(recipe).isEmpty();
         return needsGpu ? plain("a reward loads a model, which needs the GPUs") : placement;
     }
 
-    static Placement on(SparkConf conf, PlacementRecipe asked) {
+    static Placement on(SparkConf conf, PlacementRecipe requested) {
         boolean hasGpus = TaskGpus.each(conf) > 0;
         if (TaskGpus.each(conf) > 1) {
             throw RunException.input(
                     "Invalid %s: %s (must be 1: each process uses one GPU; start one executor per GPU)",
                     TaskGpus.AMOUNT, TaskGpus.each(conf));
         }
-        return switch (asked) {
+        return switch (requested) {
             case PLAIN -> plain("set explicitly");
             case PROFILES -> profiles(conf, "set explicitly");
             case TASK_PROFILES -> taskProfiles(conf, "set explicitly");
@@ -111,11 +111,11 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
         return new TaskResourceRequests().cpus(conf.getInt(TASK_CPUS, 1));
     }
 
-    private static void refuseOneProcess(SparkConf conf, String asked) {
+    private static void refuseOneProcess(SparkConf conf, String requested) {
         if (SparkSessions.isOneProcess(conf)) {
             throw RunException.input(
                     "Invalid %s: %s (must be auto or plain on %s, which has one process)",
-                    WHERE, asked, conf.get("spark.master"));
+                    WHERE, requested, conf.get("spark.master"));
         }
     }
 
@@ -125,7 +125,7 @@ public record Placement(PlacementRecipe chosen, String reason, Optional<Resource
     }
 
     /** Returns a one-line description. */
-    public String told() {
+    public String describe() {
         String what = switch (chosen) {
             case PROFILES -> "rollout and training on executors with GPUs, scoring on others without";
             case TASK_PROFILES -> "scoring alongside rollout and training, without reserving GPUs";

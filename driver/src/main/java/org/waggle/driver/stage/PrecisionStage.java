@@ -13,7 +13,7 @@ public final class PrecisionStage {
 
     /** Returns a warning if this JVM cannot compute in the recipe's precision, or else an empty string. */
     public static String here(EngineRecipe engine) {
-        return told(engine, OptionalInt.empty());
+        return message(engine, OptionalInt.empty());
     }
 
     /** Runs the same check on an executor. It always passes if the task has a GPU. */
@@ -25,11 +25,11 @@ public final class PrecisionStage {
         context.describe("precision self-test");
         return context.spark()
                 .parallelize(List.of(0), 1)
-                .map(any -> told(engine, TaskGpus.ofTask()))
+                .map(any -> message(engine, TaskGpus.ofTask()))
                 .first();
     }
 
-    private static String told(EngineRecipe engine, OptionalInt gpu) {
+    private static String message(EngineRecipe engine, OptionalInt gpu) {
         return engine.precision() == Precision.FLOAT32
                         || gpu.isPresent()
                         || Libtorch.loaded().bfloat16()

@@ -113,7 +113,7 @@ public record RunContext(
     }
 
     /** Returns the shard boundaries of all nodes' models. */
-    public ShardLayout cut() {
+    public ShardLayout shardLayout() {
         return ShardLayout.of(specs(), engine().shards());
     }
 

@@ -26,8 +26,8 @@ public final class SampleStore {
 
     /** Deletes the samples of later steps: a resumed run writes them again. */
     public void cutAfter(int step) {
-        table.cutAfter(step);
-        new OutputTable(table).files().cutAfter(step);
+        table.deleteAfter(step);
+        new OutputTable(table).files().deleteAfter(step);
     }
 
     /**

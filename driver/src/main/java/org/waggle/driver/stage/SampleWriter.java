@@ -47,8 +47,8 @@ public record SampleWriter(Header header, TrainingPlan plan, long updates, Seria
         ScoredGroup group = scored.group();
         List<Completion> completions = group.group().completions();
         int[][] consumed = new int[completions.size()][];
-        for (int place = 0; place < consumed.length; place++) {
-            consumed[place] = numbers(group, completions.get(place));
+        for (int index = 0; index < consumed.length; index++) {
+            consumed[index] = numbers(group, completions.get(index));
         }
         return new ScoredRollout(header.run(), header.phase(), header.seed(), group, scored.advantages(), consumed);
     }

@@ -55,18 +55,18 @@ public final class ScoreStage {
     private static Iterator<ArrowBatch> merge(Iterator<ArrowBatch> left, Iterator<ArrowBatch> right) {
         List<ScoredGroup> parts = Batches.rows(left, ScoredGroupCodec::decode);
         parts.addAll(Batches.rows(right, ScoredGroupCodec::decode));
-        return whole(parts).iterator();
+        return mergeGroups(parts).iterator();
     }
 
     /** Merges partial groups with the same id, keeping their completions in the order of the parts. */
-    public static List<ArrowBatch> whole(List<ScoredGroup> parts) {
+    public static List<ArrowBatch> mergeGroups(List<ScoredGroup> parts) {
         SortedMap<GroupId, ScoredGroup> groups = new TreeMap<>();
         parts.forEach(part -> groups.merge(part.group().id(), part, ScoredGroup::followedBy));
         return encoded(List.copyOf(groups.values()));
     }
 
     private static List<ArrowBatch> encoded(List<ScoredGroup> groups) {
-        return Batches.cut(groups, scored -> scored.group().attachedBytes(), ScoredGroupCodec::encode);
+        return Batches.split(groups, scored -> scored.group().attachedBytes(), ScoredGroupCodec::encode);
     }
 
     /** Collects the summaries of scored groups on the driver, sorted by id. */

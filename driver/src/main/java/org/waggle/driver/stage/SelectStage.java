@@ -87,7 +87,7 @@ public final class SelectStage {
     }
 
     private static Stream<Placed> items(ItemWorker worker, TrainingPlan plan, Advantaged scored) {
-        List<TrainingPlan.Place> places =
+        List<TrainingPlan.Assignment> places =
                 plan.places().getOrDefault(scored.group().group().id(), List.of());
         if (places.isEmpty()) {
             return Stream.empty();
@@ -96,5 +96,5 @@ public final class SelectStage {
         return places.stream().map(place -> new Placed(place, worker.item(counted, place.pick(), scored.advantages())));
     }
 
-    private record Placed(TrainingPlan.Place place, TrainingItem item) {}
+    private record Placed(TrainingPlan.Assignment place, TrainingItem item) {}
 }

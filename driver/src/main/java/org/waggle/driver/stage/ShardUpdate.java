@@ -23,10 +23,10 @@ import org.waggle.executor.policy.ModelSpec;
  * @param scales gradient clipping factors, [nodes]
  * @param learningRates rate of this update, [nodes]; NaN leaves a node with nothing to train on unchanged
  * @param heads value head of each node, [nodes]
- * @param cut which node a shard belongs to
+ * @param layout which node a shard belongs to
  */
 public record ShardUpdate(
-        List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardLayout cut)
+        List<AdamW> optimizers, double[] scales, double[] learningRates, List<Head> heads, ShardLayout layout)
         implements Serializable {
     /**
      * A value head.
@@ -48,7 +48,7 @@ public record ShardUpdate(
             List<OptimizerRecipe> recipes,
             double[] learningRates,
             List<Double> norms,
-            ShardLayout cut,
+            ShardLayout layout,
             List<ModelSpec> specs,
             double valueRate) {
         List<Head> heads = new ArrayList<>();
@@ -61,7 +61,7 @@ public record ShardUpdate(
                     headFrom(specs.get(node)),
                     valueRate == 0 ? 1 : valueRate / recipes.get(node).learningRate()));
         }
-        return new ShardUpdate(optimizers, scales, learningRates, heads, cut);
+        return new ShardUpdate(optimizers, scales, learningRates, heads, layout);
     }
 
     private static long headFrom(ModelSpec spec) {
@@ -79,10 +79,10 @@ public record ShardUpdate(
     }
 
     /** Returns the shard after the update. The holding decides whether the old version survives. */
-    StateShard apply(StateShard shard, StateStorage holding, ReducedShard gradient) {
-        int node = cut.node(shard.index());
+    StateShard apply(StateShard shard, StateStorage stateStorage, ReducedShard gradient) {
+        int node = layout.node(shard.index());
         if (Double.isNaN(learningRates[node])) {
-            return new StateShard(shard.index(), shard.updates(), holding.next(shard));
+            return new StateShard(shard.index(), shard.updates(), stateStorage.next(shard));
         }
         long number = shard.updates() + 1;
         Head head = heads.get(node);
@@ -92,7 +92,7 @@ public record ShardUpdate(
                 scales[node],
                 head.from(),
                 learningRates[node] * head.rateFactor());
-        TrainedShard values = holding.updated(shard, optimizers.get(node), gradient.held(), update);
+        TrainedShard values = stateStorage.updated(shard, optimizers.get(node), gradient.held(), update);
         return new StateShard(shard.index(), number, values);
     }
 }

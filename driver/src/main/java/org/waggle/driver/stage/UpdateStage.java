@@ -35,9 +35,9 @@ public final class UpdateStage {
     /** Computes the next version of all policies, waits for it, and releases the old one. */
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
         context.stop().commit();
-        StateStorage holding = context.holding();
+        StateStorage stateStorage = context.holding();
         FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step = (reduced, state) ->
-                List.of(update.apply(state.next(), holding, reduced.next())).iterator();
+                List.of(update.apply(state.next(), stateStorage, reduced.next())).iterator();
         Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
         gradient.spent();
         return next;
@@ -46,7 +46,7 @@ public final class UpdateStage {
     /** Computes a copy of the weights after a step of plain gradient descent. The policies stay as they are. */
     public Trial trial(double learningRate, GradientStage.Gradient gradient, Policies policies) {
         List<Precision> precisions = context.precisions();
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, WeightShard> step = (reduced, state) -> {
             StateShard shard = state.next();
             OptimizerShard values = shard.values();
@@ -56,7 +56,7 @@ public final class UpdateStage {
                 moved[i] -= (float) (learningRate * slopes.get(i));
             }
             return List.of(WeightShard.of(
-                            precisions.get(cut.node(shard.index())), shard.index(), values.start(), moved))
+                            precisions.get(layout.node(shard.index())), shard.index(), values.start(), moved))
                     .iterator();
         };
         JavaRDD<WeightShard> weights = Transfers.persist(
@@ -86,12 +86,12 @@ public final class UpdateStage {
             return policies;
         }
         context.stop().commit();
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         JavaRDD<StateShard> state = policies.optimizer().map(shard -> {
-            int node = cut.node(shard.index());
-            long last = cut.parameters()[node] - 1 - cut.from(shard.index());
+            int node = layout.node(shard.index());
+            long last = layout.parameters()[node] - 1 - layout.from(shard.index());
             Float bias = biases.get(node);
-            if (bias == null || last < 0 || last >= cut.length(shard.index())) {
+            if (bias == null || last < 0 || last >= layout.length(shard.index())) {
                 return shard;
             }
             OptimizerShard values = shard.values().copy();
@@ -116,12 +116,12 @@ public final class UpdateStage {
      * weights get one replica, because they can be derived from that state.
      */
     public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
-        StateStorage holding = context.holding();
-        JavaRDD<StateShard> state = Transfers.persist(made.map(holding::hold), context.stateStorage());
+        StateStorage stateStorage = context.holding();
+        JavaRDD<StateShard> state = Transfers.persist(made.map(stateStorage::hold), context.stateStorage());
         List<Precision> precisions = context.precisions();
-        ShardLayout cut = context.cut();
+        ShardLayout layout = context.shardLayout();
         JavaRDD<WeightShard> weights = Transfers.persist(
-                state.map(shard -> holding.weights(shard, precisions.get(cut.node(shard.index())))),
+                state.map(shard -> stateStorage.weights(shard, precisions.get(layout.node(shard.index())))),
                 StorageLevel.MEMORY_AND_DISK());
         state.rdd().localCheckpoint();
         context.spark().setLocalProperty(CHECKPOINT_ALL, "true");

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public record LocalGradientTransfer(long number) implements Serializable {
     /** The no-op handover, with which gradients are serialized through the shuffle. */
-    public static final LocalGradientTransfer TRAVELLING = new LocalGradientTransfer(0);
+    public static final LocalGradientTransfer SERIALIZED = new LocalGradientTransfer(0);
 
     private static final AtomicLong NUMBERS = new AtomicLong();
     private static final Map<Long, Desk> DESKS = new ConcurrentHashMap<>();
@@ -32,13 +32,13 @@ public record LocalGradientTransfer(long number) implements Serializable {
 
     /** Opens a handover, which the caller must finish. */
     public static LocalGradientTransfer begin() {
-        LocalGradientTransfer handover = new LocalGradientTransfer(NUMBERS.incrementAndGet());
-        DESKS.put(handover.number, new Desk());
-        return handover;
+        LocalGradientTransfer transfer = new LocalGradientTransfer(NUMBERS.incrementAndGet());
+        DESKS.put(transfer.number, new Desk());
+        return transfer;
     }
 
     private boolean isTravelling() {
-        return number == TRAVELLING.number;
+        return number == SERIALIZED.number;
     }
 
     /**

@@ -84,7 +84,7 @@ public sealed interface StateStorage extends Serializable {
         public LocalGradientTransfer handover() {
             return transport == GradientTransport.FLOAT32
                     ? LocalGradientTransfer.begin()
-                    : LocalGradientTransfer.TRAVELLING;
+                    : LocalGradientTransfer.SERIALIZED;
         }
 
         /** Parts that are handed over are summed in place, outside the heap. */
@@ -166,7 +166,7 @@ public sealed interface StateStorage extends Serializable {
 
         @Override
         public LocalGradientTransfer handover() {
-            return LocalGradientTransfer.TRAVELLING;
+            return LocalGradientTransfer.SERIALIZED;
         }
     }
 }

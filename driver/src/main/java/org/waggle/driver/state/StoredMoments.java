@@ -19,9 +19,9 @@ import org.waggle.executor.optimizer.OptimizerShard;
  * @param hadoop Hadoop's settings
  * @param folder folder of the checkpoint
  * @param nodes names of the nodes' models, [nodes]
- * @param cut which node a shard belongs to
+ * @param layout which node a shard belongs to
  */
-public record StoredMoments(SerializableStorage hadoop, String folder, List<String> nodes, ShardLayout cut)
+public record StoredMoments(SerializableStorage hadoop, String folder, List<String> nodes, ShardLayout layout)
         implements Serializable {
     private static final String FIRST = "exp_avg";
     private static final String SECOND = "exp_avg_sq";
@@ -60,6 +60,6 @@ public record StoredMoments(SerializableStorage hadoop, String folder, List<Stri
     }
 
     private String name(int shard) {
-        return "%s-optimizer/shard-%05d.safetensors".formatted(nodes.get(cut.node(shard)), cut.inNode(shard));
+        return "%s-optimizer/shard-%05d.safetensors".formatted(nodes.get(layout.node(shard)), layout.inNode(shard));
     }
 }

@@ -37,7 +37,7 @@ public record RecordTable(Storage storage, Path root) {
     }
 
     /** Deletes the partitions of later steps. */
-    public void cutAfter(int step) {
+    public void deleteAfter(int step) {
         storage.list(root).stream()
                 .map(FileStatus::getPath)
                 .filter(folder -> folder.getName().matches(PARTITION + "\\d{1,9}"))

@@ -144,7 +144,7 @@ public final class RolloutReader {
                 row.getString("group_id", 0),
                 row.getInteger("sample", 0),
                 IntStream.range(0, updates.getFieldRepetitionCount(LIST))
-                        .mapToObj(place -> (long) updates.getGroup(LIST, place).getInteger("element", 0))
+                        .mapToObj(index -> (long) updates.getGroup(LIST, index).getInteger("element", 0))
                         .toList());
     }
 

@@ -139,12 +139,12 @@ public record RolloutTable(Storage storage, Path root) {
     }
 
     /** Deletes the rows of later steps, including partly written files. */
-    public void cutAfter(int step) {
+    public void deleteAfter(int step) {
         steps().stream().filter(one -> one > step).map(this::folder).forEach(storage::delete);
     }
 
     /** Deletes the rows of all steps up to and including {@code step}. */
-    public void cutUpTo(int step) {
+    public void deleteUpTo(int step) {
         steps().stream().filter(one -> one <= step).map(this::folder).forEach(storage::delete);
     }
 

@@ -22,7 +22,7 @@ public final class RolloutWriter {
         Iterable<ScoredRollout> once = () -> groups;
         Stream<Consumer<RowConsumer>> rows = StreamSupport.stream(once.spliterator(), false)
                 .flatMap(group -> IntStream.range(0, group.group().group().size())
-                        .mapToObj(place -> new RolloutRow(group, place)::write));
+                        .mapToObj(index -> new RolloutRow(group, index)::write));
         ParquetRows.write(storage, file, RolloutTable.SCHEMA, rows.iterator());
     }
 }

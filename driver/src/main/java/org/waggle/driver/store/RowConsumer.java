@@ -53,23 +53,23 @@ final class RowConsumer {
     }
 
     RowConsumer integers(String name, int[] values) {
-        return field(name, () -> list(values.length, place -> out.addInteger(values[place])));
+        return field(name, () -> list(values.length, index -> out.addInteger(values[index])));
     }
 
     RowConsumer numbers(String name, float[] values) {
-        return field(name, () -> list(values.length, place -> out.addFloat(values[place])));
+        return field(name, () -> list(values.length, index -> out.addFloat(values[index])));
     }
 
     RowConsumer numbers(String name, double[] values) {
-        return field(name, () -> list(values.length, place -> out.addDouble(values[place])));
+        return field(name, () -> list(values.length, index -> out.addDouble(values[index])));
     }
 
     RowConsumer flags(String name, boolean[] values) {
-        return field(name, () -> list(values.length, place -> out.addBoolean(values[place])));
+        return field(name, () -> list(values.length, index -> out.addBoolean(values[index])));
     }
 
     RowConsumer texts(String name, List<String> values) {
-        return field(name, () -> list(values.size(), place -> out.addBinary(Binary.fromString(values.get(place)))));
+        return field(name, () -> list(values.size(), index -> out.addBinary(Binary.fromString(values.get(index)))));
     }
 
     RowConsumer texts(String name, Map<String, String> values) {
@@ -81,7 +81,7 @@ final class RowConsumer {
     }
 
     RowConsumer scoreLists(String name, Map<String, double[]> values) {
-        return field(name, () -> map(values, value -> list(value.length, place -> out.addDouble(value[place]))));
+        return field(name, () -> map(values, value -> list(value.length, index -> out.addDouble(value[index]))));
     }
 
     private RowConsumer field(String name, Runnable value) {
@@ -101,8 +101,8 @@ final class RowConsumer {
         out.startGroup();
         if (length > 0) {
             inside("list", 0, () -> {
-                for (int place = 0; place < length; place++) {
-                    int current = place;
+                for (int index = 0; index < length; index++) {
+                    int current = index;
                     out.startGroup();
                     inside("element", 0, () -> element.accept(current));
                     out.endGroup();

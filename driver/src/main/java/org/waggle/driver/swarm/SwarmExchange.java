@@ -42,9 +42,9 @@ final class SwarmExchange implements Exchange {
 
     @Override
     public List<Draw.Shares> shares(Reinforcement phase) {
-        Draw.Shares said = new Draw.Shares(phase.problems(), sharing.external());
+        Draw.Shares explicit = new Draw.Shares(phase.problems(), sharing.external());
         return context.names().stream()
-                .map(name -> draw(phase).askPatiently(name, draw -> draw.shares(said, history.rounds(phase, name))))
+                .map(name -> draw(phase).callWithoutTimeout(name, draw -> draw.shares(explicit, history.rounds(phase, name))))
                 .toList();
     }
 

@@ -36,10 +36,10 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
         } catch (BadRow | RunException e) {
             return Result.none(String.valueOf(e.getMessage()));
         }
-        int most = policy.spec().text().maxPositions();
-        if (sequence.promptTokens().length == 0 || sequence.totalLength() > most) {
+        int max = policy.spec().text().maxPositions();
+        if (sequence.promptTokens().length == 0 || sequence.totalLength() > max) {
             return Result.none("%d + %d tokens (must be at least 1 and at most %d in total)"
-                    .formatted(sequence.promptTokens().length, sequence.tokens().length, most));
+                    .formatted(sequence.promptTokens().length, sequence.tokens().length, max));
         }
         TokenBatch batch =
                 TokenBatch.of(List.of(new TokenBatch.Family(sequence.promptTokens(), List.of(sequence.tokens()))));
@@ -52,7 +52,7 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
     }
 
     private TrainingSequence sequence(OpenPolicy policy, JsonNode row) throws BadRow {
-        CompletionEncoder replies = new CompletionEncoder(policy.prompts());
+        CompletionEncoder encoder = new CompletionEncoder(policy.prompts());
         if (isDocument) {
             Problem read = prompts.problem(row);
             if (read.prompt().isBlank()) {
@@ -60,11 +60,11 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
             }
             TextLimit.require(policy, read, "");
             Map<String, String> whole = Map.of(ReservedExtra.TRAINED, ReservedExtra.WHOLE_TEXT);
-            return replies.conversation(new Problem(read.id(), read.prompt(), "", whole), "");
+            return encoder.conversation(new Problem(read.id(), read.prompt(), "", whole), "");
         }
         InferenceRows.Reply completion = prompts.reply(row, reply);
         TextLimit.require(policy, completion.problem(), completion.text());
         policy.prompts().validate(completion.problem());
-        return replies.reply(completion.problem(), completion.text());
+        return encoder.completion(completion.problem(), completion.text());
     }
 }

@@ -30,7 +30,7 @@ import org.waggle.executor.task.RowTask;
 public final class FileRows {
     private final SparkSession spark;
     private final String path;
-    private final FileSchemaInference look;
+    private final FileSchemaInference inference;
     private final DataFormat format;
     private final DataOrigin.Files files;
 
@@ -43,8 +43,8 @@ public final class FileRows {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
         this.spark = spark;
         this.path = path;
-        this.look = new FileSchemaInference(storage, path);
-        this.format = look.format();
+        this.inference = new FileSchemaInference(storage, path);
+        this.format = inference.format();
         this.files = new DataOrigin.Files(new DataFiles(storage, format).of(path));
         FileSummary.lines(storage, task(Map.of(RowTask.PROMPT, RowTask.PROMPT)), files, Optional.empty()).stream()
                 .filter(line -> line.startsWith("skipped files"))
@@ -67,7 +67,7 @@ public final class FileRows {
      * @param input the prompt column; empty to infer it
      */
     public Dataset<Row> json(String input) {
-        RowTask task = task(input.isEmpty() ? look.columns(format) : Map.of(RowTask.PROMPT, input));
+        RowTask task = task(input.isEmpty() ? inference.columns(format) : Map.of(RowTask.PROMPT, input));
         Source source = Source.open(spark, task, files, Source.Selection.ALL);
         SerializableStorage hadoop =
                 new SerializableStorage(spark.sparkContext().hadoopConfiguration());
@@ -92,20 +92,20 @@ public final class FileRows {
             implements MapPartitionsFunction<Row, String> {
         @Override
         public Iterator<String> call(Iterator<Row> rows) {
-            RowLocation place = new RowLocation(hadoop.open());
+            RowLocation location = new RowLocation(hadoop.open());
             Iterable<Row> all = () -> rows;
             return StreamSupport.stream(all.spliterator(), false)
-                    .peek(place::next)
+                    .peek(location::next)
                     .filter(Predicate.not(decoder::isBlank))
-                    .map(row -> decoded(row, place))
+                    .map(row -> decoded(row, location))
                     .iterator();
         }
 
-        private String decoded(Row row, RowLocation place) {
+        private String decoded(Row row, RowLocation location) {
             try {
                 return decoder.decode(row).toString();
             } catch (BadRow e) {
-                throw RunException.input("Invalid row: %s: %s", place.of(row), e.reason());
+                throw RunException.input("Invalid row: %s: %s", location.of(row), e.reason());
             }
         }
     }

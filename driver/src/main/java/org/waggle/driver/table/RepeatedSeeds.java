@@ -11,8 +11,8 @@ import org.apache.spark.util.AccumulatorV2;
  */
 final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
     private static final long serialVersionUID = 1;
-    private static final int ROWS_OF_A_TASK = 4096;
-    private static final int ROWS_OF_A_STAGE = 1 << 17;
+    private static final int ROWS_PER_TASK = 4096;
+    private static final int ROWS_PER_STAGE = 1 << 17;
 
     /** On the driver, the row that each seed was first seen in. A retried task reports the same rows again. */
     private final HashMap<Long, Long> rows = new HashMap<>();
@@ -32,7 +32,7 @@ final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
     @Override
     public synchronized void add(Long seed) {
         if (count == 0) {
-            seeds = new long[ROWS_OF_A_TASK];
+            seeds = new long[ROWS_PER_TASK];
             stage = TaskContext.get().stageId();
             partition = TaskContext.get().partitionId();
         }
@@ -52,8 +52,8 @@ final class RepeatedSeeds extends AccumulatorV2<Long, Boolean> {
             rows.clear();
             stage = task.stage;
         }
-        for (int i = 0; i < task.count && !isFound && rows.size() < ROWS_OF_A_STAGE; i++) {
-            long row = (long) task.partition * ROWS_OF_A_TASK + i;
+        for (int i = 0; i < task.count && !isFound && rows.size() < ROWS_PER_STAGE; i++) {
+            long row = (long) task.partition * ROWS_PER_TASK + i;
             isFound = rows.computeIfAbsent(task.seeds[i], seed -> row) != row;
         }
         if (isFound) {

@@ -26,13 +26,13 @@ import org.waggle.executor.policy.OpenPolicy;
 /**
  * Turns rows into requests for completions.
  *
- * @param needs whether an environment or a reward reads all columns of a row
+ * @param required whether an environment or a reward reads all columns of a row
  * @param repeated watches the seeds; null if nothing is drawn at random
  */
 record Requests(
         InferenceRows prompts,
         RowSampling draws,
-        RequiredColumns needs,
+        RequiredColumns required,
         @Nullable RepeatedSeeds repeated) implements Serializable {
     /** Says how long the completions of a request may be. */
     @FunctionalInterface
@@ -76,9 +76,9 @@ record Requests(
         policy.prompts().validate(problem);
         int[] tokens = policy.prompts().tokens(problem);
         Seed seed = seed(problem, row.values());
-        if (needs.consumers().takeSourceColumns()) {
+        if (required.consumers().takeSourceColumns()) {
             problem = ReservedValues.withColumns(
-                    needs, prompts.settings(row.values()), row.values(), row.typed(), problem);
+                    required, prompts.settings(row.values()), row.values(), row.typed(), problem);
         }
         Request request = new Request(problem, tokens, 0, draws.samples(), seed, 0);
         int room = policy.spec().text().maxPositions() - limit.maxTokens(request);

@@ -43,25 +43,25 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
     }
 
     /** Returns the name of a reward that cannot do without the reference answer, if there is one. */
-    static Optional<String> needingAnswer(RequiredColumns needs) {
-        return rewards(needs).entrySet().stream()
+    static Optional<String> needingAnswer(RequiredColumns required) {
+        return rewards(required).entrySet().stream()
                 .filter(reward -> reward.getValue().neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER)))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
-    private static Map<String, Reward> rewards(RequiredColumns needs) {
-        return needs.consumers().train().rewards();
+    private static Map<String, Reward> rewards(RequiredColumns required) {
+        return required.consumers().train().rewards();
     }
 
     /** A reward that failed later would abort the job for one row. */
     private void validateRewards(Request request) throws BadRow {
         Optional<String> needing =
-                request.problem().answer().isBlank() ? needingAnswer(requests.needs()) : Optional.empty();
+                request.problem().answer().isBlank() ? needingAnswer(requests.required()) : Optional.empty();
         if (needing.isPresent()) {
             throw new BadRow("no reference answer (the reward %s needs it)", needing.get());
         }
-        rewards(requests.needs()).values().forEach(reward -> reward.validate(request.problem()));
+        rewards(requests.required()).values().forEach(reward -> reward.validate(request.problem()));
     }
 
     /** Runs the requests that share a sampler together, and returns [requests][samples]. */

@@ -29,7 +29,7 @@ import org.waggle.executor.policy.PolicyCache;
  */
 final class RowsWithColumns implements Iterator<Row> {
     private static final int SLOTS = 64;
-    private static final int SLOTS_OF_A_GPU = 256;
+    private static final int SLOTS_PER_GPU = 256;
     private static final int ROUNDS = 8;
     private static final long HELD_CHARACTERS = 32 << 20;
 
@@ -97,7 +97,7 @@ final class RowsWithColumns implements Iterator<Row> {
         this.rows = rows;
         this.work = work;
         SharedModels models = SharedModels.ofProcess();
-        this.slots = models.host().gpu().isPresent() ? SLOTS_OF_A_GPU : SLOTS;
+        this.slots = models.host().gpu().isPresent() ? SLOTS_PER_GPU : SLOTS;
         this.held = models.holdAlone(key, TaskContext.get().cpus(), model);
         TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> held.close());
     }

@@ -103,10 +103,10 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     }
 
     /** Returns the reader of rows. As in training, no episode starts with a prefill. */
-    InferenceRows rows(RequiredColumns needs) {
+    InferenceRows rows(RequiredColumns required) {
         Map<String, String> parts = new TreeMap<>(roles);
         parts.keySet().removeIf(TableRoles::isPrompt);
-        PromptRecipe prefills = needs.consumers().openEpisodes()
+        PromptRecipe prefills = required.consumers().openEpisodes()
                 ? new PromptRecipe.Plain()
                 : model.spec().prompts();
         return new InferenceRows(prompt(), parts, hasTemplate(model), prefills);

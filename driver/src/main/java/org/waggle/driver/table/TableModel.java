@@ -181,7 +181,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
             Dataset<Row> table, String input, String output, SamplingSettings settings, RowSampling draws) {
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input).ofPrompts();
-        requireRoom(settings);
+        requireFits(settings);
         requireVariety(settings, draws);
         Requests requests = requests(table, inputs, draws, RequiredColumns.NONE, isRandom(settings));
         TableColumns result = columns.withOutput(output, DataTypes.StringType);
@@ -208,8 +208,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         requireVariety(settings, draws);
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input);
-        RequiredColumns needs = RequiredColumns.NONE.with(runner.environment().component());
-        Requests requests = requests(table, inputs, draws, needs, isRandom(settings));
+        RequiredColumns required = RequiredColumns.NONE.with(runner.environment().component());
+        Requests requests = requests(table, inputs, draws, required, isRandom(settings));
         StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)
                 .withSamples(output, draws);
@@ -234,25 +234,25 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         Storage storage = storage(table.sparkSession());
         TableColumns columns = TableColumns.of(table);
         TableInputs all = TableInputs.of(columns, model, input);
-        RunResolutionContext around = new RunResolutionContext(storage, spark.getConf());
-        SamplerRunner runner = spec.read(around, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
+        RunResolutionContext context = new RunResolutionContext(storage, spark.getConf());
+        SamplerRunner runner = spec.read(context, model.spec(), settings, draws.samples(), new Seed(draws.seed()));
         Sampler sampler = runner.samplerFor(new ForcedText(TokenizerCache.prompts(model.spec())), ANY_PROMPT);
-        requireRoom(sampler.settings());
+        requireFits(sampler.settings());
         SamplerRunner prepared = runner.with(new ClusterResources(spark).prepare(runner.parts()));
-        RequiredColumns needs = RequiredColumns.NONE.with(runner.channels());
-        RowSearch.needingAnswer(needs).ifPresent(all::requireAnswer);
+        RequiredColumns required = RequiredColumns.NONE.with(runner.channels());
+        RowSearch.needingAnswer(required).ifPresent(all::requireAnswer);
         TableInputs inputs = runner.channels().isEmpty() ? all.ofPrompts() : all;
         Requests requests = requests(
                 table,
                 inputs,
                 draws,
-                needs,
+                required,
                 !(sampler instanceof DeterministicSampler) && isRandom(sampler.settings()));
         StructType result = columns.withOutput(output, DataTypes.StringType).withSamples(output, draws);
         return sampled(table, inputs, requests, result, new RowSearch(requests, prepared.withCode()));
     }
 
-    private void requireRoom(SamplingSettings settings) {
+    private void requireFits(SamplingSettings settings) {
         Check.that(
                 settings.maxTokens() < contextLength(),
                 "max-tokens",
@@ -273,30 +273,30 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     }
 
     private static Requests requests(
-            Dataset<Row> table, TableInputs inputs, RowSampling draws, RequiredColumns needs, boolean isRandom) {
+            Dataset<Row> table, TableInputs inputs, RowSampling draws, RequiredColumns required, boolean isRandom) {
         String seeds = draws.seedColumn().isEmpty()
                 ? ""
                 : inputs.table().any(draws.seedColumn()).path();
         return new Requests(
-                inputs.rows(needs),
+                inputs.rows(required),
                 new RowSampling(draws.seed(), seeds, draws.samples(), draws.isNumbered()),
-                needs,
+                required,
                 isRandom ? RepeatedSeeds.on(table.sparkSession().sparkContext()) : null);
     }
 
     private Dataset<Row> sampled(
             Dataset<Row> table, TableInputs inputs, Requests requests, StructType result, RowsWithColumns.Work work) {
-        Source.Selection selection = requests.needs().consumers().selection();
+        Source.Selection selection = requests.required().consumers().selection();
         return mapped(table, inputs.with(requests.draws().seedColumn()), selection, requests.draws(), result, work);
     }
 
     private static EpisodeRunner runner(SparkContext context, String spec) {
-        RunResolutionContext around =
+        RunResolutionContext resolution =
                 new RunResolutionContext(new Storage(context.hadoopConfiguration()), context.getConf());
         // Never closed: the session is the caller's, and the rows are computed later.
         LazySpark spark = new LazySpark(() -> JavaSparkContext.fromSparkContext(context), line -> {});
         try {
-            return EnvironmentSpec.read(around, "environment", spec, List.of())
+            return EnvironmentSpec.read(resolution, "environment", spec, List.of())
                     .preparedOn(spark.context())
                     .runner(spark);
         } finally {

@@ -112,24 +112,24 @@ record TableRoles(TableColumns table) {
     /**
      * Returns the roles that are inferred if a given column is called {@code prompt}.
      *
-     * @param look infers the roles of the table after its columns are renamed, in order
+     * @param infer infers the roles of the table after its columns are renamed, in order
      */
-    SortedMap<String, String> named(String input, Function<String[], SortedMap<String, String>> look) {
+    SortedMap<String, String> named(String input, Function<String[], SortedMap<String, String>> infer) {
         Resolved column = table.input(input);
         Optional<SortedMap<String, String>> nested = column.below().isEmpty()
                 ? Optional.empty()
-                : unnamed(look).filter(roles -> table.areSame(prompt(roles).orElseThrow(), column.path()));
+                : unnamed(infer).filter(roles -> table.areSame(prompt(roles).orElseThrow(), column.path()));
         if (nested.isPresent()) {
             return nested.get();
         }
         String[] names = table.schema().fieldNames();
         hide(names, RowTask.PROMPT);
         names[List.of(table.schema().fieldNames()).indexOf(column.field().name())] = RowTask.PROMPT;
-        SortedMap<String, String> roles = look.apply(names);
+        SortedMap<String, String> roles = infer.apply(names);
         // Some formats prefer another column, such as one of conversations.
         while (!prompt(roles).orElseThrow().equals(RowTask.PROMPT)
                 && hide(names, prompt(roles).orElseThrow())) {
-            roles = look.apply(names);
+            roles = infer.apply(names);
         }
         boolean isChat =
                 column.below().isEmpty() ? roles.containsKey(RowTask.MESSAGES) : column.type() instanceof ArrayType;
@@ -149,9 +149,9 @@ record TableRoles(TableColumns table) {
         return found.length > 0;
     }
 
-    private Optional<SortedMap<String, String>> unnamed(Function<String[], SortedMap<String, String>> look) {
+    private Optional<SortedMap<String, String>> unnamed(Function<String[], SortedMap<String, String>> infer) {
         try {
-            return Optional.of(look.apply(table.schema().fieldNames()));
+            return Optional.of(infer.apply(table.schema().fieldNames()));
         } catch (RunException e) {
             return Optional.empty();
         }

@@ -132,7 +132,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(spark.sparkContext());
         Storage storage = new Storage(context.hadoopConfiguration());
         Path root = storage.qualified(run);
-        RunFolder.refuseTaken(storage, root);
+        RunFolder.requireUnused(storage, root);
         ComponentRegistry components = components();
         Recipe read = read(context, components, root.getName());
         if (context.isLocal()) {
@@ -148,9 +148,9 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
     /** Resolves and validates the recipe. */
     Recipe read(JavaSparkContext context, ComponentRegistry components, String name) {
         Storage storage = new Storage(context.hadoopConfiguration());
-        RunResolutionContext around = new RunResolutionContext(
+        RunResolutionContext resolution = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
-        return new RecipeReader(components, around)
+        return new RecipeReader(components, resolution)
                 .read(name, recipe, overrides, tried -> TrainingRun.tried(tried, storage));
     }
 

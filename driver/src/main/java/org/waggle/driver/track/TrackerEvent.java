@@ -11,10 +11,10 @@ sealed interface TrackerEvent {
      *
      * @param finished the last step that will not be repeated, or 0
      */
-    record Beginning(int finished) implements TrackerEvent {}
+    record Start(int finished) implements TrackerEvent {}
 
     /** The metrics of a finished step. */
-    record Numbers(TrackedStep step) implements TrackerEvent {}
+    record Metrics(TrackedStep step) implements TrackerEvent {}
 
     /** A few completions of a step, which are read only when the event is sent. */
     record Samples(int step) implements TrackerEvent {}

@@ -26,14 +26,14 @@ import org.waggle.common.spi.TrackingSession;
  * of up to a minute, and rejected ones are skipped. Each problem is reported to the user once.
  */
 final class TrackerQueue {
-    private static final int MOST_STEPS = 100;
+    private static final int MAX_STEPS = 100;
     private static final long SHORTEST_PAUSE_MILLIS = 1_000;
     private static final long LONGEST_PAUSE_MILLIS = 60_000;
 
     private final Tracker tracker;
     private final TrackedRun run;
     private final IntFunction<List<TrackedSample>> samples;
-    private final Consumer<String> tell;
+    private final Consumer<String> log;
     private final Thread thread;
     private final Deque<TrackerEvent> waiting = new ArrayDeque<>();
     private final Set<String> refusals = new HashSet<>();
@@ -48,22 +48,22 @@ final class TrackerQueue {
      * Starts the thread.
      *
      * @param samples reads some completions of a step
-     * @param tell receives messages for the user, on the tracker's thread
+     * @param log receives messages for the user, on the tracker's thread
      */
-    TrackerQueue(Tracker tracker, TrackedRun run, IntFunction<List<TrackedSample>> samples, Consumer<String> tell) {
+    TrackerQueue(Tracker tracker, TrackedRun run, IntFunction<List<TrackedSample>> samples, Consumer<String> log) {
         this.tracker = tracker;
         this.run = run;
         this.samples = samples;
-        this.tell = tell;
+        this.log = log;
         this.thread = new Thread(this::work, "tracker-" + tracker.getClass().getSimpleName());
         thread.setDaemon(true);
         thread.start();
     }
 
     /** Queues an event, unless delivery has ended. */
-    synchronized void add(TrackerEvent parcel) {
+    synchronized void add(TrackerEvent event) {
         if (!isOver) {
-            waiting.add(parcel);
+            waiting.add(event);
             notifyAll();
         }
     }
@@ -110,15 +110,15 @@ final class TrackerQueue {
             wait();
         }
         List<TrackerEvent> next = new ArrayList<>();
-        for (TrackerEvent parcel : waiting) {
+        for (TrackerEvent event : waiting) {
             boolean fits = next.isEmpty()
-                    || (parcel instanceof TrackerEvent.Numbers
-                            && next.get(0) instanceof TrackerEvent.Numbers
-                            && next.size() < MOST_STEPS);
+                    || (event instanceof TrackerEvent.Metrics
+                            && next.get(0) instanceof TrackerEvent.Metrics
+                            && next.size() < MAX_STEPS);
             if (isOver || !fits) {
                 break;
             }
-            next.add(parcel);
+            next.add(event);
         }
         return next;
     }
@@ -152,9 +152,9 @@ final class TrackerQueue {
     }
 
     /** Sends events and returns whether they need no retry, because they were delivered or rejected. */
-    private boolean isDone(List<TrackerEvent> parcels) {
+    private boolean isDone(List<TrackerEvent> events) {
         try {
-            hand(parcels);
+            hand(events);
             failures = 0;
             pauseMillis = SHORTEST_PAUSE_MILLIS;
             return true;
@@ -173,26 +173,26 @@ final class TrackerQueue {
         }
     }
 
-    private void hand(List<TrackerEvent> parcels) {
-        if (parcels.get(0) instanceof TrackerEvent.Beginning beginning) {
+    private void hand(List<TrackerEvent> events) {
+        if (events.get(0) instanceof TrackerEvent.Start start) {
             close();
-            given = beginning.finished();
+            given = start.finished();
         }
         TrackingSession open = opened();
-        if (parcels.get(0) instanceof TrackerEvent.Numbers) {
-            List<TrackedStep> steps = parcels.stream()
-                    .map(parcel -> ((TrackerEvent.Numbers) parcel).step())
+        if (events.get(0) instanceof TrackerEvent.Metrics) {
+            List<TrackedStep> steps = events.stream()
+                    .map(event -> ((TrackerEvent.Metrics) event).step())
                     .toList();
             open.steps(steps);
             given = Math.max(given, steps.get(steps.size() - 1).number());
-        } else if (parcels.get(0) instanceof TrackerEvent.Samples chosen) {
+        } else if (events.get(0) instanceof TrackerEvent.Samples chosen) {
             List<TrackedSample> read = samples.apply(chosen.step());
             if (!read.isEmpty()) {
                 open.samples(chosen.step(), read);
             }
-        } else if (parcels.get(0) instanceof TrackerEvent.Model last) {
+        } else if (events.get(0) instanceof TrackerEvent.Model last) {
             open.model(last.model());
-        } else if (parcels.get(0) instanceof TrackerEvent.End end) {
+        } else if (events.get(0) instanceof TrackerEvent.End end) {
             open.end(end.how());
         }
     }
@@ -210,14 +210,14 @@ final class TrackerQueue {
     private void away(Throwable failure) {
         failures++;
         if (failures == 2 && !isOver()) {
-            tell.accept("%s is temporarily unavailable: %s (training continues; will retry)"
+            log.accept("%s is temporarily unavailable: %s (training continues; will retry)"
                     .formatted(title(), reason(failure)));
         }
     }
 
     private void refused(Throwable failure, String consequence) {
         if (refusals.add(reason(failure))) {
-            tell.accept("%s: %s (training continues, %s)".formatted(title(), reason(failure), consequence));
+            log.accept("%s: %s (training continues, %s)".formatted(title(), reason(failure), consequence));
         }
     }
 

@@ -47,12 +47,12 @@ public final class Trackers {
     private static final Duration MOMENT = Duration.ofSeconds(2);
     private static final Duration LAST_TRIES = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
+    private static final long MIN_BYTES_PER_SECOND = 1_000_000;
 
     private final Storage storage;
-    private final Queue<String> told = new ConcurrentLinkedQueue<>();
+    private final Queue<String> drainMessages = new ConcurrentLinkedQueue<>();
 
-    private final List<TrackerQueue> deliveries;
+    private final List<TrackerQueue> queues;
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final Runnable hook = this::endNow;
     private Set<Integer> sampled = Set.of();
@@ -63,7 +63,7 @@ public final class Trackers {
         this.storage = storage;
 
         if (recipe.trackers().isEmpty()) {
-            deliveries = List.of();
+            queues = List.of();
             return;
         }
         SortedMap<String, String> parameters = RecipeKeys.of(
@@ -71,14 +71,14 @@ public final class Trackers {
         TrackedRun run =
                 new TrackedRun(recipe.name(), folder.name(), 0, parameters, new FolderFiles(storage, folder.root()));
         RolloutReader reader = new RolloutReader(new RolloutTable(storage, folder.rollouts()));
-        deliveries = recipe.trackers().stream()
+        queues = recipe.trackers().stream()
                 .map(tracker -> new TrackerQueue(
                         tracker,
                         run,
                         step -> reader.samples(step, SAMPLES).stream()
                                 .map(Trackers::sample)
                                 .toList(),
-                        told::add))
+                        drainMessages::add))
                 .toList();
         ShutdownHookManager.get().addShutdownHook(hook, FIRST);
     }
@@ -98,10 +98,10 @@ public final class Trackers {
                 .filter(Trackers::isSampled)
                 .map(Step::number)
                 .collect(Collectors.toSet());
-        if (deliveries.isEmpty()) {
+        if (queues.isEmpty()) {
             return;
         }
-        add(new TrackerEvent.Beginning(finished));
+        add(new TrackerEvent.Start(finished));
         // End times are not stored, so estimate them from the step durations.
         Instant ended = Instant.now();
         Deque<TrackedStep> steps = new ArrayDeque<>();
@@ -120,7 +120,7 @@ public final class Trackers {
 
     /** Queues a step's metrics and, for some steps, a few completions. */
     private void show(TrackedStep step) {
-        add(new TrackerEvent.Numbers(step));
+        add(new TrackerEvent.Metrics(step));
         if (sampled.contains(step.number())) {
             add(new TrackerEvent.Samples(step.number()));
         }
@@ -133,9 +133,9 @@ public final class Trackers {
     }
 
     /** Returns and clears the pending messages for the user. */
-    public List<String> told() {
+    public List<String> drainMessages() {
         List<String> news = new ArrayList<>();
-        for (String next = told.poll(); next != null; next = told.poll()) {
+        for (String next = drainMessages.poll(); next != null; next = drainMessages.poll()) {
             news.add(next);
         }
         return news;
@@ -148,7 +148,7 @@ public final class Trackers {
      * @param folders the model folders of all nodes
      */
     public void model(int step, List<Path> folders) {
-        if (deliveries.isEmpty()) {
+        if (queues.isEmpty()) {
             return;
         }
         try {
@@ -161,7 +161,7 @@ public final class Trackers {
             add(new TrackerEvent.Model(model));
         } catch (RunException e) {
             // This failure must not fail a finished run.
-            told.add("cannot log the model to trackers: " + e.getMessage());
+            drainMessages.add("cannot log the model to trackers: " + e.getMessage());
         }
     }
 
@@ -170,22 +170,22 @@ public final class Trackers {
      * to upload the model; other runs, and retries of failing trackers, get a few seconds. Later calls do nothing.
      *
      * @param again the command that sends any undelivered events
-     * @param say receives messages for the user
+     * @param log receives messages for the user
      */
-    public void end(RunEnd how, String again, Consumer<String> say) {
-        if (deliveries.isEmpty() || !isEnded.compareAndSet(false, true)) {
+    public void end(RunEnd how, String again, Consumer<String> log) {
+        if (queues.isEmpty() || !isEnded.compareAndSet(false, true)) {
             return;
         }
         last(how);
         if (!over(MOMENT)) {
-            say.accept("waiting for trackers to flush");
-            over(how == RunEnd.FINISHED ? PATIENCE.plusSeconds(modelBytes / LEAST_BYTES_PER_SECOND) : LAST_TRIES);
+            log.accept("waiting for trackers to flush");
+            over(how == RunEnd.FINISHED ? PATIENCE.plusSeconds(modelBytes / MIN_BYTES_PER_SECOND) : LAST_TRIES);
         }
-        deliveries.stream()
+        queues.stream()
                 .map(TrackerQueue::givenUp)
                 .filter(unsent -> !unsent.isEmpty())
-                .forEach(unsent -> told.add("%s (send it with: %s)".formatted(unsent, again)));
-        told().forEach(news -> say.accept("hint: " + news));
+                .forEach(unsent -> drainMessages.add("%s (send it with: %s)".formatted(unsent, again)));
+        drainMessages().forEach(news -> log.accept("hint: " + news));
         if (!ShutdownHookManager.get().isShutdownInProgress()) {
             ShutdownHookManager.get().removeShutdownHook(hook);
         }
@@ -201,15 +201,15 @@ public final class Trackers {
 
     private void last(RunEnd how) {
         add(new TrackerEvent.End(how));
-        deliveries.forEach(delivery -> delivery.endWithin(LAST_TRIES));
+        queues.forEach(queue -> queue.endWithin(LAST_TRIES));
     }
 
     private boolean over(Duration patience) {
         Instant end = Instant.now().plus(patience);
         boolean isOver = true;
         try {
-            for (TrackerQueue delivery : deliveries) {
-                isOver &= delivery.isOverWithin(Duration.between(Instant.now(), end));
+            for (TrackerQueue queue : queues) {
+                isOver &= queue.isOverWithin(Duration.between(Instant.now(), end));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -218,7 +218,7 @@ public final class Trackers {
         return isOver;
     }
 
-    private void add(TrackerEvent parcel) {
-        deliveries.forEach(delivery -> delivery.add(parcel));
+    private void add(TrackerEvent event) {
+        queues.forEach(queue -> queue.add(event));
     }
 }

@@ -10,11 +10,11 @@ final class UnsentEvents {
     private UnsentEvents() {}
 
     /** Returns a text such as {@code steps 12 to 40, samples, the model}; empty if nothing is unsent. */
-    static String text(Collection<TrackerEvent> parcels) {
+    static String text(Collection<TrackerEvent> events) {
         Set<String> parts = new LinkedHashSet<>();
-        IntSummaryStatistics steps = parcels.stream()
-                .filter(TrackerEvent.Numbers.class::isInstance)
-                .mapToInt(parcel -> ((TrackerEvent.Numbers) parcel).step().number())
+        IntSummaryStatistics steps = events.stream()
+                .filter(TrackerEvent.Metrics.class::isInstance)
+                .mapToInt(event -> ((TrackerEvent.Metrics) event).step().number())
                 .summaryStatistics();
         if (steps.getCount() > 0) {
             parts.add(
@@ -22,12 +22,12 @@ final class UnsentEvents {
                             ? "step " + steps.getMin()
                             : "steps %d to %d".formatted(steps.getMin(), steps.getMax()));
         }
-        for (TrackerEvent parcel : parcels) {
-            if (parcel instanceof TrackerEvent.Samples) {
+        for (TrackerEvent event : events) {
+            if (event instanceof TrackerEvent.Samples) {
                 parts.add("samples");
-            } else if (parcel instanceof TrackerEvent.Model) {
+            } else if (event instanceof TrackerEvent.Model) {
                 parts.add("the model");
-            } else if (parcel instanceof TrackerEvent.End) {
+            } else if (event instanceof TrackerEvent.End) {
                 parts.add("the final status");
             }
         }

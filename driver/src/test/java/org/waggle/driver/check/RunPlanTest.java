@@ -32,7 +32,7 @@ class RunPlanTest {
     private static String text(Recipe recipe) {
         Storage storage = new Storage(new Configuration());
         return RunPlan.of(
-                PlacedRun.promised(RunMemory.of(recipe, storage), new SparkConf(false).setMaster("yarn")), storage);
+                PlacedRun.fromSettings(RunMemory.of(recipe, storage), new SparkConf(false).setMaster("yarn")), storage);
     }
 
     @Test

@@ -14,7 +14,7 @@ class FailuresTest {
     private final StringWriter err = new StringWriter();
 
     private int told(Throwable failure) {
-        return new Failures(() -> false).told(failure, new PrintWriter(err));
+        return new Failures(() -> false).report(failure, new PrintWriter(err));
     }
 
     @Test

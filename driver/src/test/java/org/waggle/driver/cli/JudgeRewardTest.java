@@ -39,7 +39,7 @@ class JudgeRewardTest {
         return new TextScorer(
                         new ScoreWorker(channels, new Guarded<>("composer", recipe.composer(), SECONDS)),
                         text -> new int[0])
-                .judged(0, SUM, List.of(texts));
+                .scoreTexts(0, SUM, List.of(texts));
     }
 
     private static double[] scores(String spec, String... texts) {

@@ -28,10 +28,10 @@ class GpuFindingsTest {
     void localModeTestsEveryGpuUnlessOneIsChosen() {
         assertThat(DeviceTests.devices(local, List.of(), 0)).containsExactly(OptionalInt.empty());
         assertThat(DeviceTests.devices(local, List.of(), 2)).containsExactly(OptionalInt.of(0), OptionalInt.of(1));
-        assertThat(DeviceTests.devices(local.set(TaskGpus.ASKED, "1"), List.of(), 2))
+        assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "1"), List.of(), 2))
                 .containsExactly(OptionalInt.of(1));
         assertThat(DeviceTests.devices(local, List.of(), 0)).isEmpty();
-        assertThat(DeviceTests.devices(local.set(TaskGpus.ASKED, "none"), List.of(), 2))
+        assertThat(DeviceTests.devices(local.set(TaskGpus.GPU_SETTING, "none"), List.of(), 2))
                 .containsExactly(OptionalInt.empty());
     }
 
@@ -57,7 +57,7 @@ class GpuFindingsTest {
     void anAssignedGpuBeyondTheVisibleOnesFails() {
         Cluster cluster = cluster("1", 1L << 30, Optional.empty());
 
-        assertThat(ClusterCheck.ALL.stream().flatMap(examination -> examination.findings(cluster).stream()))
+        assertThat(ClusterCheck.ALL.stream().flatMap(check -> check.findings(cluster).stream()))
                 .filteredOn(finding -> finding.subject().equals("gpus"))
                 .extracting(Finding::verdict)
                 .containsExactly(Verdict.FAILED);

@@ -45,8 +45,8 @@ class GpuFitTest {
         RunMemory run = RunMemory.of(models.recipe("qwen3-8b", local(79), settings), STORAGE);
         int slots = run.engine().slots();
 
-        assertThat(fits(PlacedRun.promised(run, local(79)))).isTrue();
-        assertThat(slots == 256 || !fits(PlacedRun.promised(run.withEngine("slots", slots + 4), local(79))))
+        assertThat(fits(PlacedRun.fromSettings(run, local(79)))).isTrue();
+        assertThat(slots == 256 || !fits(PlacedRun.fromSettings(run.withEngine("slots", slots + 4), local(79))))
                 .isTrue();
         // 16.4 GB of weights, and 147,456 bytes for each cached token.
         assertThat(16.4e9 + 147_456.0 * slots * (environment.equals("none") ? 1536 : 2560))
@@ -62,9 +62,9 @@ class GpuFitTest {
 
     @Test
     void aNewRunOnAClusterFitsTheGpuThatAnExecutorReports() throws IOException {
-        Recipe asked = models.recipe("qwen3-0.6b", new RunResolutionContext(STORAGE, cluster(1), () -> 22 * GIB));
+        Recipe requested = models.recipe("qwen3-0.6b", new RunResolutionContext(STORAGE, cluster(1), () -> 22 * GIB));
 
-        assertThat(asked.engine().slots())
+        assertThat(requested.engine().slots())
                 .isLessThan(256)
                 .isEqualTo(models.recipe("qwen3-0.6b", local(22)).engine().slots());
     }
@@ -94,7 +94,7 @@ class GpuFitTest {
         assertThat(stored.engine().offload()).isEqualTo(Offload.AUTO);
         Map.of(79, Offload.NONE, 44, Offload.ACTIVATIONS, 24, Offload.BASE)
                 .forEach((size, offload) -> assertThat(
-                                PlacedRun.promised(run, local(size)).recipe())
+                                PlacedRun.fromSettings(run, local(size)).recipe())
                         .isEqualTo(run.withEngine("offload", offload).recipe()));
     }
 
@@ -114,11 +114,11 @@ class GpuFitTest {
         assertThatThrownBy(() -> models.recipe(
                         "qwen3-0.6b", local(0), "engine={offload: activations, gradient-checkpointing: false}"))
                 .hasMessageContaining("activations (requires gradient-checkpointing: true)");
-        assertThat(OffloadSupport.objection(models.recipe("qwen3-0.6b", local(0), VLLM, "engine.offload=base"), STORAGE)
+        assertThat(OffloadSupport.findError(models.recipe("qwen3-0.6b", local(0), VLLM, "engine.offload=base"), STORAGE)
                         .orElseThrow()
                         .what())
                 .contains("all weights of policy are trained");
-        assertThatThrownBy(() -> GpuSize.promised(cluster(1).set(GpuSize.SETTING, "24")))
+        assertThatThrownBy(() -> GpuSize.fromSettings(cluster(1).set(GpuSize.SETTING, "24")))
                 .hasMessage("Invalid spark.waggle.gpuMemory: 24 (must be a size such as 24g or 22500m)");
     }
 

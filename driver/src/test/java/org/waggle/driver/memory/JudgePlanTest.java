@@ -46,13 +46,13 @@ class JudgePlanTest {
 
         assertThat(plan.lines(Device.CPU).get(0)).contains("one-label: 8,912 parameters");
         assertThat(addedGpuBytes(plan.recipe())).isEqualTo(8912.0 * Float.BYTES);
-        assertThat(plan.objection()).isEmpty();
+        assertThat(plan.findError()).isEmpty();
         assertThat(plan.hints()).isEmpty();
     }
 
     @Test
     void aWrappedClassifierWithoutALabelIsRejectedBeforeTheRun() throws IOException {
-        DeferredRecipeError objection = wrapped("two-labels").objection().orElseThrow();
+        DeferredRecipeError objection = wrapped("two-labels").findError().orElseThrow();
         assertThat(objection.path()).isEqualTo("rewards.other.reward.reward");
         assertThat(objection.what()).contains("NEGATIVE, POSITIVE");
     }

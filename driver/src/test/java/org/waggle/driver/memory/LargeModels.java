@@ -36,7 +36,7 @@ record LargeModels(Path root) {
     /** Returns local mode with a GPU of so many GiB; with 0, the CPU. */
     static SparkConf local(int gibibytes) {
         SparkConf conf = new SparkConf(false).setMaster("local[8]");
-        return gibibytes == 0 ? conf.set(TaskGpus.ASKED, "none") : conf.set(GpuSize.SETTING, gibibytes + "g");
+        return gibibytes == 0 ? conf.set(TaskGpus.GPU_SETTING, "none") : conf.set(GpuSize.SETTING, gibibytes + "g");
     }
 
     static SparkConf cluster(int executors) {
@@ -51,17 +51,17 @@ record LargeModels(Path root) {
         return recipe(shape, new RunResolutionContext(STORAGE, conf), overrides);
     }
 
-    Recipe recipe(String shape, RunResolutionContext around, String... overrides) throws IOException {
+    Recipe recipe(String shape, RunResolutionContext context, String... overrides) throws IOException {
         String yaml = """
                 models: {policy: %s}
                 task: {path: ../recipes/data/products.jsonl, columns: {prompt: question, answer: answer}}
                 rewards: math
                 """.formatted(folder(shape));
-        return new RecipeReader(REGISTRY, around).read("large", yaml, List.of(overrides));
+        return new RecipeReader(REGISTRY, context).read("large", yaml, List.of(overrides));
     }
 
     PlacedRun placed(String shape, SparkConf conf, String... overrides) throws IOException {
-        return PlacedRun.promised(RunMemory.of(recipe(shape, conf, overrides), STORAGE), conf);
+        return PlacedRun.fromSettings(RunMemory.of(recipe(shape, conf, overrides), STORAGE), conf);
     }
 
     static boolean fits(PlacedRun run) {

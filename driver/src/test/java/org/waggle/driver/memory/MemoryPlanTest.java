@@ -81,7 +81,7 @@ class MemoryPlanTest {
     private List<String> plan(List<String> overrides, int gpuGibibytes) throws IOException {
         Recipe recipe = new ShippedRecipe("arithmetic-grpo.yaml").read(overrides);
         return Arrays.stream(RunPlan.of(
-                                PlacedRun.promised(RunMemory.of(recipe, storage), LargeModels.local(gpuGibibytes)),
+                                PlacedRun.fromSettings(RunMemory.of(recipe, storage), LargeModels.local(gpuGibibytes)),
                                 storage)
                         .split("\n"))
                 .map(line -> line.replaceAll("^#", "").strip().replaceAll(" +", " "))

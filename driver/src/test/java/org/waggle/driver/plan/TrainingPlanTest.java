@@ -17,7 +17,7 @@ import org.waggle.common.failure.RunException;
 
 class TrainingPlanTest {
     private static final Seed SEED = new Seed(1);
-    private static final TrainingPlan.Cut CUT = new TrainingPlan.Cut(1, 1, 1, 2, 8);
+    private static final TrainingPlan.BatchLayout CUT = new TrainingPlan.BatchLayout(1, 1, 1, 2, 8);
 
     private static SampleSummary sample(int index, int tokens, int trainedTokens) {
         return new SampleSummary(index, 0, new TreeMap<>(), tokens, trainedTokens, 0, 0, StopReason.LENGTH, 0);
@@ -41,7 +41,7 @@ class TrainingPlanTest {
         GroupSummary first = group(0, sample(0, 5, 5));
         GroupSummary second = group(1, sample(0, 3, 3));
         List<Pick> picks = List.of(Pick.of(first.id(), 0), Pick.of(second.id(), 0));
-        TrainingPlan plan = TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.Cut(1, 2, 1, 2, 8), SEED);
+        TrainingPlan plan = TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, 1, 2, 8), SEED);
         TrainingPlan counted = plan.withTokens(new long[] {0, 2});
         assertThat(counted.hasWork(0)).isFalse();
         assertThat(counted.totals(1)).containsExactly(new BatchTotals(1, 1, 2, 8));

@@ -71,26 +71,26 @@ class ProgressTest {
 
     @Test
     void paceIsTheMeanOfTheLatestSteps() {
-        EtaEstimator pace = new EtaEstimator(0, Instant.EPOCH);
-        assertThat(pace.left(10)).isEmpty();
-        pace.ended(1, Instant.ofEpochSecond(2));
-        pace.ended(2, Instant.ofEpochSecond(6));
-        pace.ended(2, Instant.ofEpochSecond(7));
+        EtaEstimator eta = new EtaEstimator(0, Instant.EPOCH);
+        assertThat(eta.left(10)).isEmpty();
+        eta.ended(1, Instant.ofEpochSecond(2));
+        eta.ended(2, Instant.ofEpochSecond(6));
+        eta.ended(2, Instant.ofEpochSecond(7));
 
         // 2 steps in 6 s, 8 to go
-        assertThat(pace.left(10)).contains(Duration.ofSeconds(24));
+        assertThat(eta.left(10)).contains(Duration.ofSeconds(24));
     }
 
     @Test
     void paceForgetsWhatIsTwentyStepsOld() {
-        EtaEstimator pace = new EtaEstimator(0, Instant.EPOCH);
-        pace.ended(1, Instant.ofEpochSecond(1000));
+        EtaEstimator eta = new EtaEstimator(0, Instant.EPOCH);
+        eta.ended(1, Instant.ofEpochSecond(1000));
         for (int step = 2; step <= 21; step++) {
-            pace.ended(step, Instant.ofEpochSecond(1000 + step));
+            eta.ended(step, Instant.ofEpochSecond(1000 + step));
         }
 
         // steps 2 to 21 took 21 s from the end of step 1; 20 to go
-        assertThat(pace.left(41)).contains(Duration.ofSeconds(21));
+        assertThat(eta.left(41)).contains(Duration.ofSeconds(21));
     }
 
     @Test

@@ -158,7 +158,7 @@ class SettingTest {
 
     @Test
     void anotherEvaluationLengthIsAnotherRecipe() {
-        assertThat(READER.given("my", RECIPE.formatted("sft"), List.of(flag("max-tokens", "8"))))
-                .isNotEqualTo(READER.given("my", RECIPE.formatted("sft"), List.of(flag("max-tokens", "9"))));
+        assertThat(READER.readRaw("my", RECIPE.formatted("sft"), List.of(flag("max-tokens", "8"))))
+                .isNotEqualTo(READER.readRaw("my", RECIPE.formatted("sft"), List.of(flag("max-tokens", "9"))));
     }
 }

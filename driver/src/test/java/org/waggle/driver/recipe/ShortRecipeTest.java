@@ -189,13 +189,13 @@ class ShortRecipeTest {
 
     @Test
     void theGivenRecipeIsTheSameWhateverIsAroundItAndSaysWhoNamedIt() {
-        RawRecipe given = READER.given("recipes/my.yaml", TEN_LINES, List.of("seed=7"));
+        RawRecipe given = READER.readRaw("recipes/my.yaml", TEN_LINES, List.of("seed=7"));
 
-        assertThat(READER.given("my.yaml", "# again\n" + TEN_LINES + "seed: 7\n", List.of()))
+        assertThat(READER.readRaw("my.yaml", "# again\n" + TEN_LINES + "seed: 7\n", List.of()))
                 .isEqualTo(given);
         assertThat(given.name()).isEqualTo("my");
         assertThat(given.isNamed()).isFalse();
-        assertThat(READER.given("my.yaml", TEN_LINES, List.of("name=ours")).isNamed())
+        assertThat(READER.readRaw("my.yaml", TEN_LINES, List.of("name=ours")).isNamed())
                 .isTrue();
     }
 

@@ -108,8 +108,8 @@ class WrongShapeTest {
             READER.read("my.yaml", text.replace(PLACEHOLDER, VALUES.get(value)), List.of());
             return value < NEVER_VALID ? List.of(what + "accepted") : List.of();
         } catch (RunException e) {
-            String place = value < NEVER_VALID ? "my.yaml line " + lines.size() + "\\b" : "my.yaml line \\d+";
-            boolean isLocated = Pattern.compile(place)
+            String location = value < NEVER_VALID ? "my.yaml line " + lines.size() + "\\b" : "my.yaml line \\d+";
+            boolean isLocated = Pattern.compile(location)
                     .matcher(String.valueOf(e.getMessage()))
                     .find();
             return e.kind() == FailureKind.INPUT && isLocated ? List.of() : List.of(what + e.getMessage());

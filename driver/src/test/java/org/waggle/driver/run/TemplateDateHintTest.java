@@ -38,7 +38,7 @@ class TemplateDateHintTest {
         Model model = new ModelFolder(
                         new Storage(new Configuration()), new org.apache.hadoop.fs.Path(folder.toString()))
                 .model(node, prompts);
-        return TemplateDateHint.told(recipe, List.of(model));
+        return TemplateDateHint.message(recipe, List.of(model));
     }
 
     @Test

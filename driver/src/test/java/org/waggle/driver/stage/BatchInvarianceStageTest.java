@@ -42,12 +42,12 @@ class BatchInvarianceStageTest {
         assertThat(BatchInvarianceStage.here(
                         DummyModel.of(SHAPE).spec().modality(), new AdapterRecipe.None(), engine(Precision.FLOAT32)))
                 .isEmpty();
-        assertThat(BatchInvarianceStage.told(0, engine(Precision.BFLOAT16))).isEmpty();
+        assertThat(BatchInvarianceStage.message(0, engine(Precision.BFLOAT16))).isEmpty();
     }
 
     @Test
     void precisionAndCompanyAreTold() {
-        assertThat(BatchInvarianceStage.told(5, engine(Precision.BFLOAT16)))
+        assertThat(BatchInvarianceStage.message(5, engine(Precision.BFLOAT16)))
                 .startsWith("bfloat16 sampling is not batch-invariant on this hardware (observed with 5");
     }
 }

@@ -15,12 +15,12 @@ class PlacementTest {
     void oneProcessIsPlain() {
         conf.setMaster("local[2]").set("spark.executor.resource.gpu.amount", "1");
 
-        assertThat(auto().told()).isEqualTo("placement plain: every stage on every executor (one process)");
+        assertThat(auto().describe()).isEqualTo("placement plain: every stage on every executor (one process)");
     }
 
     @Test
     void aClusterWithoutGpusIsPlain() {
-        assertThat(auto().told()).isEqualTo("placement plain: every stage on every executor (executors have no GPUs)");
+        assertThat(auto().describe()).isEqualTo("placement plain: every stage on every executor (executors have no GPUs)");
     }
 
     @Test
@@ -40,7 +40,7 @@ class PlacementTest {
                 .set("spark.executor.cores", "3")
                 .set("spark.executor.memory", "2g");
 
-        assertThat(auto().told())
+        assertThat(auto().describe())
                 .isEqualTo(
                         "placement profiles: rollout and training on executors with GPUs, scoring on others without (dynamic allocation, executors with GPUs)");
         assertThat(auto().scoring().orElseThrow().getExecutorCores().get()).isEqualTo(3);

@@ -35,12 +35,12 @@ class DeviceHoldingTest {
     /** What Spark would take a megabyte for in arrays. */
     private static final long SMALL = 500;
 
-    private final StateStorage holding =
+    private final StateStorage stateStorage =
             new StateStorage.OnDevice(new DeviceShard.Place(DeviceValues.newOwner(), -1, 1));
 
     @AfterEach
     void free() {
-        holding.free();
+        stateStorage.free();
     }
 
     private static float[] weights(float first) {
@@ -62,9 +62,9 @@ class DeviceHoldingTest {
 
     @Test
     void whatSparkKeepsIsSmall() {
-        StateShard held = holding.hold(StateShard.fresh(0, 0, weights(1)));
+        StateShard held = stateStorage.hold(StateShard.fresh(0, 0, weights(1)));
         assertThat(SizeEstimator.estimate(held)).isLessThan(SMALL);
-        assertThat(SizeEstimator.estimate(holding.weights(held, Precision.BFLOAT16)))
+        assertThat(SizeEstimator.estimate(stateStorage.weights(held, Precision.BFLOAT16)))
                 .isLessThan(SMALL);
         // On the heap it counts in full, or Spark would never write any to a disk.
         assertThat(SizeEstimator.estimate(ReducedShard.sum(0, LENGTH, List.of())))
@@ -97,26 +97,26 @@ class DeviceHoldingTest {
 
     @Test
     void aShardThatWasOnADiskGoesBackToItsPlace() {
-        StateShard held = holding.hold(StateShard.fresh(4, 70, weights(3)));
-        WeightShard gathered = (WeightShard) written(holding.weights(held, Precision.FLOAT32));
+        StateShard held = stateStorage.hold(StateShard.fresh(4, 70, weights(3)));
+        WeightShard gathered = (WeightShard) written(stateStorage.weights(held, Precision.FLOAT32));
         StateShard read = (StateShard) written(held);
         assertThat(read.values().weights()).isEqualTo(weights(3));
 
-        DeviceShard next = (DeviceShard) holding.next(read);
+        DeviceShard next = (DeviceShard) stateStorage.next(read);
 
         assertThat(next).isEqualTo(held.held());
         assertThat(gathered.values()).isEqualTo(weights(3));
-        assertThatThrownBy(() -> holding.next(read))
+        assertThatThrownBy(() -> stateStorage.next(read))
                 .hasMessage(
                         "Cannot update shard 4 again: it was already updated in place (resume from the last checkpoint)");
     }
 
     @Test
     void weightsAreRoundedForWhoAsks() {
-        StateShard held = holding.hold(StateShard.fresh(0, 0, weights(1 + 0x1p-9f)));
-        WeightShard view = holding.weights(held, Precision.BFLOAT16);
+        StateShard held = stateStorage.hold(StateShard.fresh(0, 0, weights(1 + 0x1p-9f)));
+        WeightShard view = stateStorage.weights(held, Precision.BFLOAT16);
         assertThat(view.values()).isEqualTo(weights(1));
         assertThat(view.copy()).isInstanceOf(WeightShard.Half.class);
-        assertThat(holding.weights(held, Precision.FLOAT32).values()).isEqualTo(weights(1 + 0x1p-9f));
+        assertThat(stateStorage.weights(held, Precision.FLOAT32).values()).isEqualTo(weights(1 + 0x1p-9f));
     }
 }

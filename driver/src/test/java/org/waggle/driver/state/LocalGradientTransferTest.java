@@ -24,26 +24,26 @@ class LocalGradientTransferTest {
 
     @Test
     void aTicketIsWorthThePartThatItWasGivenFor() {
-        LocalGradientTransfer handover = LocalGradientTransfer.begin();
-        Ticket first = ticket(handover.leave(3, part(0, 5)));
-        Ticket second = ticket(handover.leave(3, part(1, 7)));
+        LocalGradientTransfer transfer = LocalGradientTransfer.begin();
+        Ticket first = ticket(transfer.leave(3, part(0, 5)));
+        Ticket second = ticket(transfer.leave(3, part(1, 7)));
 
         assertThat(LocalGradientTransfer.redeem(second).values().get()).isEqualTo(7);
         assertThat(LocalGradientTransfer.redeem(first).values().get()).isEqualTo(5);
         assertThatThrownBy(() -> LocalGradientTransfer.redeem(first))
                 .hasMessage("The gradient ticket was already redeemed");
-        handover.finish();
+        transfer.finish();
     }
 
     @Test
     void aFinishedHandoverHasFreedItsMemoryAndTakesNoTickets() {
-        LocalGradientTransfer handover = LocalGradientTransfer.begin();
+        LocalGradientTransfer transfer = LocalGradientTransfer.begin();
         AtomicInteger freed = new AtomicInteger();
-        Ticket ticket = ticket(handover.leave(0, part(0, 1)));
-        handover.freeing(freed::incrementAndGet);
+        Ticket ticket = ticket(transfer.leave(0, part(0, 1)));
+        transfer.freeing(freed::incrementAndGet);
         assertThat(freed).hasValue(0);
 
-        handover.finish();
+        transfer.finish();
 
         assertThat(freed).hasValue(1);
         assertThatThrownBy(() -> LocalGradientTransfer.redeem(ticket)).hasMessage("The gradient handover is closed");

@@ -66,16 +66,16 @@ class ReducedShardTest {
 
     @Test
     void partsThatWereLeftAtAHandoverAreAddedInPlace() {
-        LocalGradientTransfer handover = LocalGradientTransfer.begin();
+        LocalGradientTransfer transfer = LocalGradientTransfer.begin();
         float[] first = all(1);
-        List<GradientShard> parts = List.of(handover.leave(0, part(1, all(2))), handover.leave(0, part(0, first)));
+        List<GradientShard> parts = List.of(transfer.leave(0, part(1, all(2))), transfer.leave(0, part(0, first)));
 
         ReducedShard sum = ReducedShard.sum(0, LENGTH, parts);
 
         assertThat(sum.values()).isEqualTo(FloatBuffer.wrap(all(3)));
         assertThat(sum.partial().squaredNorm()).isEqualTo(9.0 * LENGTH);
         assertThat(first).isEqualTo(all(3));
-        handover.finish();
+        transfer.finish();
     }
 
     @Test

@@ -60,12 +60,12 @@ class SerializedShardTest {
 
     @Test
     void aTicketIsRedeemedWhereItArrives() {
-        LocalGradientTransfer handover = LocalGradientTransfer.begin();
-        GradientShard left = handover.leave(
+        LocalGradientTransfer transfer = LocalGradientTransfer.begin();
+        GradientShard left = transfer.leave(
                 0, new GradientShard(1, FloatBuffer.wrap(VALUES), GradientTransport.FLOAT32, new WeightedSums()));
         GradientShard arrived = arrived(left);
         assertThat(arrived.values()).isEqualTo(FloatBuffer.wrap(VALUES));
         assertThat(arrived.ticket()).isNotNull();
-        handover.finish();
+        transfer.finish();
     }
 }

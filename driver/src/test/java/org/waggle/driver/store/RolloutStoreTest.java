@@ -125,7 +125,7 @@ class RolloutStoreTest {
     void aStepWithoutRowsHasNoSamples() {
         assertThat(table.steps()).isEmpty();
         assertThat(new RolloutReader(table).samples(1, 3)).isEmpty();
-        table.cutAfter(0);
+        table.deleteAfter(0);
     }
 
     @Test
@@ -169,7 +169,7 @@ class RolloutStoreTest {
         write(10, 0, rollout(10, 0, 1));
         write(11, 0, rollout(11, 0, 1));
 
-        table.cutAfter(9);
+        table.deleteAfter(9);
 
         assertThat(table.steps()).containsExactly(9);
     }
@@ -180,7 +180,7 @@ class RolloutStoreTest {
         write(10, 0, rollout(10, 0, 1));
         write(11, 0, rollout(11, 0, 1));
 
-        table.cutUpTo(10);
+        table.deleteUpTo(10);
 
         assertThat(table.steps()).containsExactly(11);
     }

@@ -31,7 +31,7 @@ class TrackerQueueTest {
 
     private final Queue<String> told = new ConcurrentLinkedQueue<>();
     private final Notebook notebook = new Notebook();
-    private final TrackerQueue delivery = new TrackerQueue(
+    private final TrackerQueue queue = new TrackerQueue(
             notebook,
             new TrackedRun("bees", "bees", 0, new TreeMap<>(), new NoFiles()),
             step -> step == 2 ? List.of(SAMPLE) : List.of(),
@@ -104,24 +104,24 @@ class TrackerQueueTest {
 
     private void give(TrackerEvent... parcels) {
         // At once, so that what goes together is waiting together.
-        synchronized (delivery) {
-            new ArrayDeque<>(List.of(parcels)).forEach(delivery::add);
+        synchronized (queue) {
+            new ArrayDeque<>(List.of(parcels)).forEach(queue::add);
         }
     }
 
     private static TrackerEvent step(int number) {
-        return new TrackerEvent.Numbers(new TrackedStep(number, Instant.EPOCH, Map.of("loss", 1.0)));
+        return new TrackerEvent.Metrics(new TrackedStep(number, Instant.EPOCH, Map.of("loss", 1.0)));
     }
 
     private String ended() throws InterruptedException {
-        assertThat(delivery.isOverWithin(LONG)).isTrue();
-        return delivery.givenUp();
+        assertThat(queue.isOverWithin(LONG)).isTrue();
+        return queue.givenUp();
     }
 
     @Test
     void aTrackerGetsEverythingInOrderAndStepsTogether() throws InterruptedException {
         give(
-                new TrackerEvent.Beginning(0),
+                new TrackerEvent.Start(0),
                 step(1),
                 step(2),
                 new TrackerEvent.Samples(2),
@@ -142,8 +142,8 @@ class TrackerQueueTest {
         notebook.failures.add(new IllegalStateException("no ink"));
         notebook.failures.add(new IllegalStateException("no paper"));
 
-        give(new TrackerEvent.Beginning(20), step(20), step(21), new TrackerEvent.End(RunEnd.STOPPED));
-        delivery.endWithin(LONG);
+        give(new TrackerEvent.Start(20), step(20), step(21), new TrackerEvent.End(RunEnd.STOPPED));
+        queue.endWithin(LONG);
 
         assertThat(ended()).isEmpty();
         assertThat(notebook.notes).containsExactly("open after 20", "steps [20, 21]", "end STOPPED", "close");
@@ -155,10 +155,10 @@ class TrackerQueueTest {
     @Test
     void afterAFallBackStepsComeAgain() throws InterruptedException {
         give(
-                new TrackerEvent.Beginning(0),
+                new TrackerEvent.Start(0),
                 step(1),
                 step(2),
-                new TrackerEvent.Beginning(1),
+                new TrackerEvent.Start(1),
                 step(2),
                 new TrackerEvent.End(RunEnd.FAILED));
 
@@ -170,7 +170,7 @@ class TrackerQueueTest {
 
     @Test
     void whatIsRefusedIsLeftOut() throws InterruptedException {
-        give(new TrackerEvent.Beginning(0));
+        give(new TrackerEvent.Start(0));
         while (notebook.notes.isEmpty()) {
             Thread.onSpinWait();
         }
@@ -185,7 +185,7 @@ class TrackerQueueTest {
     @Test
     void aTrackerThatRefusesTheRunIsLeftAlone() throws InterruptedException {
         notebook.failures.add(RunException.input("it is full"));
-        give(new TrackerEvent.Beginning(0), step(1), new TrackerEvent.End(RunEnd.FINISHED));
+        give(new TrackerEvent.Start(0), step(1), new TrackerEvent.End(RunEnd.FINISHED));
 
         assertThat(ended()).isEmpty();
         assertThat(notebook.notes).isEmpty();
@@ -198,12 +198,12 @@ class TrackerQueueTest {
             notebook.failures.add(new IllegalStateException("no ink"));
         }
         give(
-                new TrackerEvent.Beginning(0),
+                new TrackerEvent.Start(0),
                 step(12),
                 step(40),
                 new TrackerEvent.Samples(40),
                 new TrackerEvent.End(RunEnd.FINISHED));
-        delivery.endWithin(Duration.ofSeconds(2));
+        queue.endWithin(Duration.ofSeconds(2));
 
         assertThat(ended()).isEqualTo("a notebook did not receive steps 12 to 40, samples, the final status");
         assertThat(told).hasSize(1);

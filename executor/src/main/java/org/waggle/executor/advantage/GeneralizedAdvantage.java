@@ -88,9 +88,9 @@ public record GeneralizedAdvantage(
     @Override
     public float[][] estimate(ScoredGroup group) {
         float[][] advantages = new float[group.rewards().length][];
-        for (int place = 0; place < advantages.length; place++) {
-            Completion completion = group.group().completions().get(place);
-            advantages[place] = advantages(completion.trace(), tokenRewards(completion, group.rewards()[place]));
+        for (int index = 0; index < advantages.length; index++) {
+            Completion completion = group.group().completions().get(index);
+            advantages[index] = advantages(completion.trace(), tokenRewards(completion, group.rewards()[index]));
         }
         return advantages;
     }
@@ -130,10 +130,10 @@ public record GeneralizedAdvantage(
     @Override
     public float[][] returns(ScoredGroup group) {
         float[][] returns = estimate(group);
-        for (int place = 0; place < returns.length; place++) {
-            float[] values = group.group().completions().get(place).trace().values();
-            for (int token = 0; token < returns[place].length; token++) {
-                returns[place][token] += values[token];
+        for (int index = 0; index < returns.length; index++) {
+            float[] values = group.group().completions().get(index).trace().values();
+            for (int token = 0; token < returns[index].length; token++) {
+                returns[index][token] += values[token];
             }
         }
         return returns;

@@ -46,11 +46,11 @@ public record LeaveOneOut(
 
     private ScoredGroup penalized(ScoredGroup group) {
         double[] rewards = group.rewards().clone();
-        for (int place = 0; place < rewards.length; place++) {
-            Completion completion = group.group().completions().get(place);
+        for (int index = 0; index < rewards.length; index++) {
+            Completion completion = group.group().completions().get(index);
             float[] logRatios = ReferenceLogRatios.of(completion);
             for (int token = 0; token < logRatios.length; token++) {
-                rewards[place] -= completion.trace().trained()[token] ? klCoefficient * logRatios[token] : 0;
+                rewards[index] -= completion.trace().trained()[token] ? klCoefficient * logRatios[token] : 0;
             }
         }
         return new ScoredGroup(group.group(), group.channels(), rewards);

@@ -66,10 +66,10 @@ public record MaskTruncated(
     public boolean[][] counted(ScoredGroup group) {
         boolean[][] counted =
                 advantage.choosesTokens() ? advantage.counted(group) : AdvantageEstimator.super.counted(group);
-        for (int place = 0; place < counted.length; place++) {
-            counted[place] = masked(group.group().completions().get(place))
+        for (int index = 0; index < counted.length; index++) {
+            counted[index] = masked(group.group().completions().get(index))
                     .trace()
-                    .counting(counted[place])
+                    .counting(counted[index])
                     .trained();
         }
         return counted;

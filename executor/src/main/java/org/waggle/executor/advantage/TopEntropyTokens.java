@@ -62,11 +62,11 @@ public record TopEntropyTokens(
         @Override
         public float[][] estimate(ScoredGroup group) {
             float[][] advantages = advantage.estimate(group);
-            for (int place = 0; place < advantages.length; place++) {
-                TokenTrace trace = group.group().completions().get(place).trace();
-                for (int token = 0; token < advantages[place].length; token++) {
+            for (int index = 0; index < advantages.length; index++) {
+                TokenTrace trace = group.group().completions().get(index).trace();
+                for (int token = 0; token < advantages[index].length; token++) {
                     if (trace.entropy()[token] < threshold) {
-                        advantages[place][token] = 0;
+                        advantages[index][token] = 0;
                     }
                 }
             }

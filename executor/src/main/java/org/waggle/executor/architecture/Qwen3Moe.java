@@ -13,7 +13,7 @@ import org.waggle.common.architecture.SlidingWindows;
 
 /** Qwen3's mixture of experts (arXiv:2505.09388), with transformers' defaults. Training adds no load-balancing loss. */
 record Qwen3Moe() implements Architecture {
-    private static final int MOST_EXPERTS = 1 << 10;
+    private static final int MAX_EXPERTS = 1 << 10;
 
     @Override
     public String modelType() {
@@ -68,8 +68,8 @@ record Qwen3Moe() implements Architecture {
     private static int experts(ConfigNode config) {
         String key = config.has("num_local_experts") ? "num_local_experts" : "num_experts";
         int experts = config.integer(key, 128);
-        if (experts < 0 || experts > MOST_EXPERTS) {
-            throw config.invalid(key, "in [0, %d]".formatted(MOST_EXPERTS));
+        if (experts < 0 || experts > MAX_EXPERTS) {
+            throw config.invalid(key, "in [0, %d]".formatted(MAX_EXPERTS));
         }
         return experts;
     }

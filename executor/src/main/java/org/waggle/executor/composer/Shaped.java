@@ -30,8 +30,8 @@ public record Shaped(
     }
 
     @Override
-    public double[] compose(Group group, SortedMap<String, Scores> said, StepContext context) {
-        SortedMap<String, Scores> shaped = new TreeMap<>(said);
+    public double[] compose(Group group, SortedMap<String, Scores> rawScores, StepContext context) {
+        SortedMap<String, Scores> shaped = new TreeMap<>(rawScores);
         channels.forEach((name, shaping) -> shaped.computeIfPresent(name, (key, scores) -> of(scores, shaping, group)));
         return composer.compose(group, shaped, context);
     }

@@ -15,8 +15,8 @@ import org.waggle.common.failure.RunException;
  * a second, and reports the fastest.
  */
 public record LaneTimer(int lanes) {
-    private static final int LEAST_ROUNDS = 2;
-    private static final double LEAST_SECONDS = 1;
+    private static final int MIN_ROUNDS = 2;
+    private static final double MIN_SECONDS = 1;
     private static final double NANOS = 1e9;
 
     /** Returns the seconds of the fastest round, in which each lane runs the work once. */
@@ -27,7 +27,7 @@ public record LaneTimer(int lanes) {
             round(threads, all);
             double best = Double.POSITIVE_INFINITY;
             double spent = 0;
-            for (int round = 0; round < LEAST_ROUNDS || spent < LEAST_SECONDS; round++) {
+            for (int round = 0; round < MIN_ROUNDS || spent < MIN_SECONDS; round++) {
                 double seconds = round(threads, all);
                 best = Math.min(best, seconds);
                 spent += seconds;

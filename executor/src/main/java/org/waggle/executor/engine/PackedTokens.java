@@ -72,15 +72,15 @@ public final class PackedTokens {
      */
     public int[] plan() {
         int[] padded = IntStream.concat(padded(roots), padded(branches)).toArray();
-        int[] places = new int[size];
-        for (int place = padded.length - 1; place >= 0; place--) {
-            places[padded[place]] = place; // keep a token's first cell; the others are padding
+        int[] indices = new int[size];
+        for (int index = padded.length - 1; index >= 0; index--) {
+            indices[padded[index]] = index; // keep a token's first cell; the others are padding
         }
         return List.of(
                         ids.build(),
                         positions.build(),
                         IntStream.of(padded),
-                        IntStream.of(places),
+                        IntStream.of(indices),
                         parents.build(),
                         parentLengths.build())
                 .stream()

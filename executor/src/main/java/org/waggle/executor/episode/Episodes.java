@@ -50,7 +50,7 @@ public record Episodes(
 
     @Override
     public List<Group> sample(ModelSpec model, CollectedRollout rollout, List<Group> groups) {
-        environment.askPatiently("before the first episode", it -> {
+        environment.callWithoutTimeout("before the first episode", it -> {
             it.prepare();
             return true;
         });
@@ -107,7 +107,7 @@ public record Episodes(
 
     private Group annotated(Group group, List<Played> played) {
         List<Integer> intact = IntStream.range(0, played.size())
-                .filter(place -> !played.get(place).hasFailed())
+                .filter(index -> !played.get(index).hasFailed())
                 .boxed()
                 .toList();
         if (intact.isEmpty()) {
@@ -117,13 +117,13 @@ public record Episodes(
         List<Map<String, String>> extras = annotations(
                 group.with(intact.stream().map(completions::get).toList()),
                 intact.stream()
-                        .map(place -> played.get(place).episode().orElseThrow())
+                        .map(index -> played.get(index).episode().orElseThrow())
                         .toList());
         for (int i = 0; i < intact.size(); i++) {
-            int place = intact.get(i);
+            int index = intact.get(i);
             extras.get(i)
                     .forEach((name, value) ->
-                            completions.set(place, completions.get(place).with(name, value)));
+                            completions.set(index, completions.get(index).with(name, value)));
         }
         return group.with(completions);
     }

@@ -27,8 +27,8 @@ record GuardedEpisode(Guarded<Environment> environment, Episode episode, String 
     }
 
     /** Calls the environment, within its time limit. */
-    static <R> R call(Guarded<Environment> environment, String about, Guarded.Question<Environment, R> call) {
-        Guarded.Question<Environment, R> attributed = it -> {
+    static <R> R call(Guarded<Environment> environment, String about, Guarded.Invocation<Environment, R> call) {
+        Guarded.Invocation<Environment, R> attributed = it -> {
             try {
                 return call.of(it);
             } catch (RunException e) {
@@ -37,7 +37,7 @@ record GuardedEpisode(Guarded<Environment> environment, Episode episode, String 
         };
         return environment.component().hasTimeLimit()
                 ? environment.ask(about, attributed)
-                : environment.askPatiently(about, attributed);
+                : environment.callWithoutTimeout(about, attributed);
     }
 
     @Override

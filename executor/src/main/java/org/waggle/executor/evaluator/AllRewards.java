@@ -99,8 +99,8 @@ public record AllRewards(
     @Override
     public String objection(Collection<String> channels) {
         return weights.keySet().stream()
-                .map(channel -> AtKEvaluator.objection(channel, channels))
-                .filter(objection -> !objection.isEmpty())
+                .map(channel -> AtKEvaluator.findError(channel, channels))
+                .filter(error -> !error.isEmpty())
                 .findFirst()
                 .orElse("");
     }

@@ -35,7 +35,7 @@ public interface AtKEvaluator extends Evaluator {
      *
      * @param right whether each completion is correct, [completions]
      */
-    IntToDoubleFunction worth(List<Completion> completions, boolean[] right);
+    IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right);
 
     @Override
     default SortedSet<String> metrics() {
@@ -46,7 +46,7 @@ public interface AtKEvaluator extends Evaluator {
     @Override
     default SortedMap<String, Double> measure(ScoredGroup group) {
         boolean[] right = right(group);
-        IntToDoubleFunction worth = worth(group.group().completions(), right);
+        IntToDoubleFunction worth = metricAtK(group.group().completions(), right);
         SortedMap<String, Double> measured = new TreeMap<>();
         k().stream()
                 .filter(count -> count <= right.length)
@@ -70,7 +70,7 @@ public interface AtKEvaluator extends Evaluator {
 
     @Override
     default String objection(Collection<String> channels) {
-        return objection(channel(), channels);
+        return findError(channel(), channels);
     }
 
     /** Returns a group's scores in a reward channel, which must exist. */
@@ -85,7 +85,7 @@ public interface AtKEvaluator extends Evaluator {
     }
 
     /** Returns an error message if the channel does not exist, otherwise the empty string. */
-    static String objection(String channel, Collection<String> channels) {
+    static String findError(String channel, Collection<String> channels) {
         return channels.contains(channel)
                 ? ""
                 : "channel %s (must be one of the rewards %s)".formatted(channel, new TreeSet<>(channels));

@@ -66,7 +66,7 @@ public record CombinedEvaluator(List<Evaluator> evaluators) implements Evaluator
     public String objection(Collection<String> channels) {
         return evaluators.stream()
                 .map(evaluator -> evaluator.objection(channels))
-                .filter(objection -> !objection.isEmpty())
+                .filter(error -> !error.isEmpty())
                 .findFirst()
                 .orElse("");
     }

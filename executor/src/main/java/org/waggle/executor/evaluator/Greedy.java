@@ -81,7 +81,7 @@ public record Greedy(
 
     @Override
     public String objection(Collection<String> channels) {
-        return AtKEvaluator.objection(channel, channels);
+        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

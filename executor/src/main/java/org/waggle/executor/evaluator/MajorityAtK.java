@@ -55,7 +55,7 @@ public record MajorityAtK(
     }
 
     @Override
-    public IntToDoubleFunction worth(List<Completion> completions, boolean[] right) {
+    public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
         AnswerPattern pattern = new AnswerPattern(answer);
         SortedMap<String, MajorityVoteEstimator.Answer> answers = new TreeMap<>();
         for (int i = 0; i < right.length; i++) {

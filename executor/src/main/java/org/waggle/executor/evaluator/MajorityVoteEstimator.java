@@ -60,12 +60,12 @@ record MajorityVoteEstimator(int completions, List<Answer> answers) {
         return won;
     }
 
-    /** Extends the counts, [chosen][ties], by another answer that gets at most {@code most} of its votes. */
-    private static double[][] with(double[][] before, int votes, int most) {
+    /** Extends the counts, [chosen][ties], by another answer that gets at most {@code max} of its votes. */
+    private static double[][] with(double[][] before, int votes, int max) {
         double[][] after = new double[before.length][before[0].length];
         for (int chosen = 0; chosen < before.length; chosen++) {
-            for (int own = 0; own <= Math.min(Math.min(votes, most), chosen); own++) {
-                int tie = own == most ? 1 : 0;
+            for (int own = 0; own <= Math.min(Math.min(votes, max), chosen); own++) {
+                int tie = own == max ? 1 : 0;
                 for (int ties = tie; ties < before[0].length; ties++) {
                     after[chosen][ties] += before[chosen - own][ties - tie] * binomial(votes, own);
                 }

@@ -57,7 +57,7 @@ public record MeanScore(
 
     @Override
     public String objection(Collection<String> channels) {
-        return AtKEvaluator.objection(channel, channels);
+        return AtKEvaluator.findError(channel, channels);
     }
 
     @Override

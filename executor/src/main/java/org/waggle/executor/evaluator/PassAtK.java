@@ -47,7 +47,7 @@ public record PassAtK(
     }
 
     @Override
-    public IntToDoubleFunction worth(List<Completion> completions, boolean[] right) {
+    public IntToDoubleFunction metricAtK(List<Completion> completions, boolean[] right) {
         int correct = 0;
         for (boolean each : right) {
             correct += each ? 1 : 0;

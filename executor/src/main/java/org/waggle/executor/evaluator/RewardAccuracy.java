@@ -87,8 +87,8 @@ public record RewardAccuracy(
 
     @Override
     public String objection(Collection<String> channels) {
-        String objection = AtKEvaluator.objection(judge, channels);
-        return objection.isEmpty() ? AtKEvaluator.objection(channel, channels) : objection;
+        String error = AtKEvaluator.findError(judge, channels);
+        return error.isEmpty() ? AtKEvaluator.findError(channel, channels) : error;
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  */
 public record CompletionEncoder(Prompts prompts) {
     /** Returns a sequence in which every token of the completion is trained. */
-    public TrainingSequence reply(Problem problem, String text) {
+    public TrainingSequence completion(Problem problem, String text) {
         return sequence(prompts.reply(problem, text));
     }
 

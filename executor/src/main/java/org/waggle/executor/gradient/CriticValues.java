@@ -20,7 +20,7 @@ public record CriticValues(int microBatchTokens) implements Serializable {
         float[][][] values = new SequenceValues(microBatchTokens).of(policy, SampledSequences.of(groups));
         return SampledSequences.noted(
                 groups,
-                (place, completion) -> completion.with(completion.trace().with(values[place][0])));
+                (index, completion) -> completion.with(completion.trace().with(values[index][0])));
     }
 
     /** Returns the value before each token, [completions][tokens]. */

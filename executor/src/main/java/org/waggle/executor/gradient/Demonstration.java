@@ -15,7 +15,7 @@ import org.waggle.executor.guard.Guarded;
 record Demonstration(Problem problem, String text, Seed seed) {
     static Demonstration of(Guarded<Task> task, Seed runSeed, long index) {
         Seed seed = runSeed.at("demonstration").at(index);
-        return task.askPatiently("training problem " + index, it -> {
+        return task.callWithoutTimeout("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
             String text = it.demonstration(problem, seed);
             return new Demonstration(problem, Objects.requireNonNull(text, "demonstration"), seed);

@@ -18,14 +18,14 @@ public record GradientNorms(int microBatchTokens) implements Serializable {
     public List<Group> noted(Policy policy, List<Group> groups) {
         float[] norms = norms(policy, groups);
         return SampledSequences.noted(
-                groups, (place, completion) -> completion.with(Completion.GRADIENT_NORM, Float.toString(norms[place])));
+                groups, (index, completion) -> completion.with(Completion.GRADIENT_NORM, Float.toString(norms[index])));
     }
 
     /** Returns the norms of all groups' completions, in order. */
     private float[] norms(Policy policy, List<Group> groups) {
         List<TrainingSequence> sequences = SampledSequences.of(groups);
         float[] norms = new float[sequences.size()];
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cutEach(sequences)) {
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).splitEach(sequences)) {
             int[] lengths = micro.stream()
                     .mapToInt(item -> item.sequences().get(0).tokens().length)
                     .toArray();

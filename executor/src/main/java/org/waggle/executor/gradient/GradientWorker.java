@@ -69,7 +69,7 @@ public record GradientWorker(
             BiConsumer<TokenBatch, TokenLoss> pass) {
         WeightedSums sums = new WeightedSums();
         WeightedSums predictions = new WeightedSums();
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cut(items)) {
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).split(items)) {
             MicroBatch batch = objective.component().readsHiddenStates()
                     ? MicroBatch.withHiddenStates(micro, policy.shape().asText())
                     : new MicroBatch(micro, objective.component().values());
@@ -99,7 +99,7 @@ public record GradientWorker(
 
     /** Returns each item's validated loss, and adds its metrics to the sums. */
     private List<ItemLoss> losses(List<ItemScores> items, WeightedSums sums) {
-        List<ItemLoss> losses = objective.askEach(
+        List<ItemLoss> losses = objective.callEach(
                 items,
                 ItemScores::about,
                 (it, scores) -> new LossCheck(objective, scores.about())

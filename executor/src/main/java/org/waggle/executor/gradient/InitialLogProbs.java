@@ -35,7 +35,7 @@ public record InitialLogProbs(Policy initial, int microBatchTokens) {
 
     private double[] logp(List<TrainingSequence> sequences, double temperature) {
         double[] sums = new double[sequences.size()];
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, initial::cost).cutEach(sequences)) {
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, initial::cost).splitEach(sequences)) {
             float[] logp = initial.score(new MicroBatch(micro, 0).tokens(), temperature)
                     .logp();
             int from = 0;

@@ -36,12 +36,12 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
      * dropping leaves too few completions for the estimator.
      */
     public float[][] advantages(ScoredGroup group) {
-        int[] places = group.places();
+        int[] indices = group.places();
         float[][] advantages = new float[group.group().size()][0];
-        if (places.length == advantages.length || places.length >= smallestGroup(group)) {
-            float[][] estimated = estimated(group.at(places));
-            for (int i = 0; i < places.length; i++) {
-                advantages[places[i]] = estimated[i];
+        if (indices.length == advantages.length || indices.length >= smallestGroup(group)) {
+            float[][] estimated = estimated(group.at(indices));
+            for (int i = 0; i < indices.length; i++) {
+                advantages[indices[i]] = estimated[i];
             }
         }
         return advantages;
@@ -66,15 +66,15 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
                 advantages.length + " rows for " + group.size() + " completions",
                 "must be one for each",
                 about);
-        for (int place = 0; place < advantages.length; place++) {
-            Completion completion = group.completions().get(place);
+        for (int index = 0; index < advantages.length; index++) {
+            Completion completion = group.completions().get(index);
             String sample = about + ", sample " + completion.sample();
             estimator.check(
-                    advantages[place].length == completion.length(),
-                    advantages[place].length + " values for " + completion.length() + " tokens",
+                    advantages[index].length == completion.length(),
+                    advantages[index].length + " values for " + completion.length() + " tokens",
                     "must be one for each",
                     sample);
-            for (float advantage : advantages[place]) {
+            for (float advantage : advantages[index]) {
                 estimator.check(Float.isFinite(advantage), advantage, "must be finite", sample);
             }
         }
@@ -90,17 +90,17 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     public ScoredGroup counted(ScoredGroup group) {
         Guarded<AdvantageEstimator> estimator =
                 estimators.get(group.group().id().node());
-        int[] places = group.places();
+        int[] indices = group.places();
         if (!estimator.component().choosesTokens()) {
             return group;
         }
-        ScoredGroup rewarded = group.at(places);
+        ScoredGroup rewarded = group.at(indices);
         boolean[][] counted = estimator.ask(
                 "group " + group.group().id(), it -> checked(estimator, rewarded.group(), it.counted(rewarded)));
         List<Completion> completions = new ArrayList<>(group.group().completions());
-        for (int i = 0; i < places.length; i++) {
-            Completion completion = completions.get(places[i]);
-            completions.set(places[i], completion.with(completion.trace().counting(counted[i])));
+        for (int i = 0; i < indices.length; i++) {
+            Completion completion = completions.get(indices[i]);
+            completions.set(indices[i], completion.with(completion.trace().counting(counted[i])));
         }
         return new ScoredGroup(group.group().with(completions), group.channels(), group.rewards());
     }
@@ -130,15 +130,15 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     }
 
     private TrainingSequence sequence(ScoredGroup group, int sample, float[][] advantages) {
-        int place = group.group().place(sample);
-        Completion completion = group.group().completions().get(place);
+        int index = group.group().place(sample);
+        Completion completion = group.group().completions().get(index);
         return new TrainingSequence(
                 group.group().promptTokens(),
                 completion.tokens(),
                 behaviour.logp(completion),
-                advantages[place],
+                advantages[index],
                 completion.trace().trained(),
-                targets(group, place),
+                targets(group, index),
                 withoutOutput(completion.attachments()));
     }
 
@@ -150,13 +150,13 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     }
 
     /** Returns a completion's value targets, if the estimator uses a critic. */
-    private ValueTargets targets(ScoredGroup group, int place) {
+    private ValueTargets targets(ScoredGroup group, int index) {
         Guarded<AdvantageEstimator> estimator =
                 estimators.get(group.group().id().node());
         if (!estimator.component().usesCritic()) {
             return ValueTargets.NONE;
         }
-        ScoredGroup own = group.at(place);
+        ScoredGroup own = group.at(index);
         float[][] returns =
                 estimator.ask("group " + group.group().id(), it -> checked(estimator, own.group(), it.returns(own)));
         Completion completion = own.group().completions().get(0);

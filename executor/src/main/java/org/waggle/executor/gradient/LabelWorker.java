@@ -27,7 +27,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Re
         implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
-        Labelled labelled = task.askPatiently("training problem " + index, it -> {
+        Labelled labelled = task.callWithoutTimeout("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
             return new Labelled(
                     problem,
@@ -35,7 +35,7 @@ public record LabelWorker(Guarded<Task> task, Seed runSeed, int maxPositions, Re
         });
         List<String> given = labelled.steps();
         String text = given.isEmpty() ? labelled.reply().text() : String.join(steps.separator(), given);
-        TrainingSequence reply = new CompletionEncoder(prompts).reply(labelled.problem(), text);
+        TrainingSequence reply = new CompletionEncoder(prompts).completion(labelled.problem(), text);
         if (reply.totalLength() > maxPositions) {
             throw RunException.input(
                     "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",

@@ -26,7 +26,7 @@ final class MicroBatch {
     private final List<TrainingSequence> sequences;
     private final int values;
     private final boolean hasHiddenStates;
-    private final int places;
+    private final int positions;
 
     /** Creates a micro-batch that reads {@code values} value head outputs per position, 0 for none. */
     MicroBatch(List<TrainingItem> items, int values) {
@@ -39,7 +39,7 @@ final class MicroBatch {
         this.sequences =
                 items.stream().flatMap(item -> item.sequences().stream()).toList();
         this.values = values;
-        this.places = sequences.stream().mapToInt(this::places).sum();
+        this.positions = sequences.stream().mapToInt(this::positions).sum();
     }
 
     /** Returns a micro-batch whose values are all those of a decoder, followed by its final hidden state. */
@@ -48,7 +48,7 @@ final class MicroBatch {
     }
 
     /** Returns the number of positions that a sequence takes in the flat row. */
-    private int places(TrainingSequence sequence) {
+    private int positions(TrainingSequence sequence) {
         return sequence.tokens().length + (values > 0 ? 1 : 0);
     }
 
@@ -58,7 +58,7 @@ final class MicroBatch {
         List<int[]> completions = new ArrayList<>();
         for (int i = 0; i < sequences.size(); i++) {
             int[] prompt = sequences.get(i).promptTokens();
-            completions.add(Arrays.copyOf(sequences.get(i).tokens(), places(sequences.get(i))));
+            completions.add(Arrays.copyOf(sequences.get(i).tokens(), positions(sequences.get(i))));
             if (i + 1 == sequences.size()
                     || !Arrays.equals(prompt, sequences.get(i + 1).promptTokens())) {
                 families.add(new TokenBatch.Family(prompt, completions));
@@ -86,7 +86,7 @@ final class MicroBatch {
             for (int token = 0; token < old.length; token++) {
                 flat[at + token] = Float.isNaN(old[token]) ? logp[at + token] : old[token];
             }
-            at += places(sequence);
+            at += positions(sequence);
         }
         return flat;
     }
@@ -109,7 +109,7 @@ final class MicroBatch {
             List<TokenArrays> arrays = new ArrayList<>();
             for (TrainingSequence sequence : item.sequences()) {
                 int to = from + sequence.tokens().length;
-                int next = from + places(sequence);
+                int next = from + positions(sequence);
                 float[] logp = Arrays.copyOfRange(scores.logp(), from, to);
                 arrays.add(new TokenArrays(
                         logp,
@@ -137,7 +137,7 @@ final class MicroBatch {
                 if (side == 0 || !arePairs) {
                     sums.add("mean_token_accuracy", trainedSum(scores.top1(), at, sequence), sequence.trainedTokens());
                 }
-                at += places(sequence);
+                at += positions(sequence);
             }
         }
     }
@@ -160,7 +160,7 @@ final class MicroBatch {
 
     /** Concatenates the items' loss derivatives into flat arrays, [N]. */
     TokenDerivatives derivatives(List<ItemLoss> losses) {
-        TokenDerivatives all = new TokenDerivatives(new float[places], new float[places], new float[values][places]);
+        TokenDerivatives all = new TokenDerivatives(new float[positions], new float[positions], new float[values][positions]);
         int at = 0;
         int next = 0;
         for (ItemLoss loss : losses) {
@@ -170,7 +170,7 @@ final class MicroBatch {
                 for (int value = 0; value < part.values().length; value++) {
                     System.arraycopy(part.values()[value], 0, all.values()[value], at, part.values()[value].length);
                 }
-                at += places(sequences.get(next));
+                at += positions(sequences.get(next));
                 next++;
             }
         }

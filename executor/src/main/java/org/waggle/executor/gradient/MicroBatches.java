@@ -35,7 +35,7 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
     }
 
     /** Returns the micro-batches, shortest families first. The result depends only on the items and their order. */
-    public List<List<TrainingItem>> cut(List<TrainingItem> items) {
+    public List<List<TrainingItem>> split(List<TrainingItem> items) {
         List<List<TrainingItem>> batches = new ArrayList<>();
         List<TrainingItem> batch = new ArrayList<>();
         long computed = 0;
@@ -66,15 +66,15 @@ public record MicroBatches(int tokens, Function<TrainingSequence, SequenceCost> 
     }
 
     /** Splits sequences for scoring. Each becomes an item whose sample number is its index in the list. */
-    List<List<TrainingItem>> cutEach(List<TrainingSequence> sequences) {
-        return cut(IntStream.range(0, sequences.size())
-                .mapToObj(place -> new TrainingItem(ALONE, new int[] {place}, List.of(sequences.get(place)), 1, 1))
+    List<List<TrainingItem>> splitEach(List<TrainingSequence> sequences) {
+        return split(IntStream.range(0, sequences.size())
+                .mapToObj(index -> new TrainingItem(ALONE, new int[] {index}, List.of(sequences.get(index)), 1, 1))
                 .toList());
     }
 
     /** Returns the tokens of each micro-batch of single sequences, for a value head with {@code values} outputs. */
     public List<TokenBatch> packed(List<TrainingSequence> sequences, int values) {
-        return cutEach(sequences).stream()
+        return splitEach(sequences).stream()
                 .map(items -> new MicroBatch(items, values).tokens())
                 .toList();
     }

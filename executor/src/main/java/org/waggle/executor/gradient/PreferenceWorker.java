@@ -22,7 +22,7 @@ import org.waggle.executor.prompt.Prompts;
 public record PreferenceWorker(Guarded<Task> task, Seed runSeed, int maxPositions) implements ItemMaker {
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
-        Compared compared = task.askPatiently("training problem " + index, it -> {
+        Compared compared = task.callWithoutTimeout("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
             Preference preference =
                     it.preference(problem, runSeed.at("preference").at(index));

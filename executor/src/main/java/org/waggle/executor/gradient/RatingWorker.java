@@ -27,13 +27,13 @@ public record RatingWorker(Guarded<Task> task, Seed runSeed, int maxPositions, L
 
     @Override
     public TrainingItem item(Prompts prompts, GroupId id, long index) {
-        Rated rated = task.askPatiently("training problem " + index, it -> {
+        Rated rated = task.callWithoutTimeout("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
             return new Rated(
                     problem,
                     it.demonstration(problem, runSeed.at("demonstration").at(index)));
         });
-        TrainingSequence reply = new CompletionEncoder(prompts).reply(rated.problem(), rated.text());
+        TrainingSequence reply = new CompletionEncoder(prompts).completion(rated.problem(), rated.text());
         if (reply.totalLength() > maxPositions) {
             throw RunException.input(
                     "Invalid completion: %d tokens of problem %s (must fit in the context length %d)",

@@ -16,25 +16,25 @@ import org.waggle.executor.tokenizer.Tokenizer;
 public record ReasoningSteps(String separator) implements Serializable {
     /** Number of steps, at least 1. */
     public int count(String text) {
-        return beginnings(text).size();
+        return prefixes(text).size();
     }
 
     /** Returns the completion's prefix up to the end of each step, [steps]; the last is the whole completion. */
-    public List<String> beginnings(String text) {
-        List<String> beginnings = new ArrayList<>();
+    public List<String> prefixes(String text) {
+        List<String> prefixes = new ArrayList<>();
         int end = 0;
         for (String part : parts(text)) {
             end += part.length();
             if (!part.isBlank()) {
-                beginnings.add(text.substring(0, end));
+                prefixes.add(text.substring(0, end));
             }
             end += separator.length();
         }
-        if (!beginnings.isEmpty()) {
-            beginnings.remove(beginnings.size() - 1);
+        if (!prefixes.isEmpty()) {
+            prefixes.remove(prefixes.size() - 1);
         }
-        beginnings.add(text);
-        return beginnings;
+        prefixes.add(text);
+        return prefixes;
     }
 
     /**
@@ -43,11 +43,11 @@ public record ReasoningSteps(String separator) implements Serializable {
      * @param end number of leading tokens that belong to the completion
      */
     public int[] ends(Tokenizer tokenizer, int[] tokens, int end) {
-        List<String> beginnings = beginnings(tokenizer.decode(Arrays.copyOf(tokens, end)));
-        int[] ends = new int[beginnings.size()];
+        List<String> prefixes = prefixes(tokenizer.decode(Arrays.copyOf(tokens, end)));
+        int[] ends = new int[prefixes.size()];
         ends[ends.length - 1] = end;
         for (int step = 0; step < ends.length - 1; step++) {
-            ends[step] = tokens(tokenizer, tokens, end, beginnings.get(step).length());
+            ends[step] = tokens(tokenizer, tokens, end, prefixes.get(step).length());
         }
         return ends;
     }

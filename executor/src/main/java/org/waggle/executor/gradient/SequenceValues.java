@@ -32,14 +32,14 @@ public record SequenceValues(int microBatchTokens) {
     private float[][][] of(
             Policy judge, List<TrainingSequence> sequences, Function<List<TrainingItem>, MicroBatch> batch) {
         float[][][] values = new float[sequences.size()][][];
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, judge::cost).cutEach(sequences)) {
-            float[][] said = judge.score(batch.apply(micro).tokens(), 1).values();
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, judge::cost).splitEach(sequences)) {
+            float[][] scores = judge.score(batch.apply(micro).tokens(), 1).values();
             int from = 0;
             for (TrainingItem item : micro) {
                 int to = from + item.sequences().get(0).tokens().length + 1;
-                values[item.samples()[0]] = new float[said.length][];
-                for (int value = 0; value < said.length; value++) {
-                    values[item.samples()[0]][value] = Arrays.copyOfRange(said[value], from, to);
+                values[item.samples()[0]] = new float[scores.length][];
+                for (int value = 0; value < scores.length; value++) {
+                    values[item.samples()[0]][value] = Arrays.copyOfRange(scores[value], from, to);
                 }
                 from = to;
             }

@@ -47,9 +47,9 @@ public sealed interface TokenCounter extends Serializable {
             ScoredGroup rewarded = group.at(group.places());
             float[][] numbers = values.of(rewarded);
             List<Completion> completions = rewarded.group().completions();
-            for (int place = 0; place < completions.size(); place++) {
-                if (samples.contains(completions.get(place).sample())) {
-                    TokenCounter.count(completions.get(place), numbers[place], halves, counts);
+            for (int index = 0; index < completions.size(); index++) {
+                if (samples.contains(completions.get(index).sample())) {
+                    TokenCounter.count(completions.get(index), numbers[index], halves, counts);
                 }
             }
         }
@@ -62,9 +62,9 @@ public sealed interface TokenCounter extends Serializable {
         List<Completion> completions = rewarded.group().completions();
         return Moments.of(IntStream.range(0, numbers.length)
                 .boxed()
-                .flatMapToDouble(place -> IntStream.range(0, numbers[place].length)
-                        .filter(token -> completions.get(place).trace().trained()[token])
-                        .mapToDouble(token -> numbers[place][token]))
+                .flatMapToDouble(index -> IntStream.range(0, numbers[index].length)
+                        .filter(token -> completions.get(index).trace().trained()[token])
+                        .mapToDouble(token -> numbers[index][token]))
                 .toArray());
     }
 

@@ -61,7 +61,7 @@ public record TrainerScores(int microBatchTokens) implements Serializable {
     /** Returns log-probabilities and entropies, [sequences]. */
     TokenScores[] score(Policy policy, List<TrainingSequence> sequences, double temperature) {
         TokenScores[] each = new TokenScores[sequences.size()];
-        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).cutEach(sequences)) {
+        for (List<TrainingItem> micro : new MicroBatches(microBatchTokens, policy::cost).splitEach(sequences)) {
             TokenScores all = policy.score(new MicroBatch(micro, 0).tokens(), temperature);
             int from = 0;
             for (TrainingItem item : micro) {

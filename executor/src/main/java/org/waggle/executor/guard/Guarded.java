@@ -29,7 +29,7 @@ import org.waggle.executor.model.ModelHost;
 public record Guarded<C extends Component>(String name, C component, int timeoutSeconds) implements Serializable {
     /** A call to a component. Validate the result inside it, so that errors from a malformed result are guarded too. */
     @FunctionalInterface
-    public interface Question<C, R> {
+    public interface Invocation<C, R> {
         /** Calls the component and validates the result. */
         R of(C component);
     }
@@ -56,7 +56,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
 
     /** A call to a component for one of several inputs. Validate the result inside it. */
     @FunctionalInterface
-    public interface QuestionAbout<C, A, R> {
+    public interface ItemInvocation<C, A, R> {
         /** Calls the component and validates the result. */
         R of(C component, A thing);
     }
@@ -67,8 +67,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @param about describes the input in messages, such as {@code group s000012-n0-g00003}
      * @throws RunException if the component throws, returns null, or times out
      */
-    public <R> R ask(String about, Question<? super C, R> question) {
-        return askEach(List.of(about), it -> it, (it, thing) -> question.of(it)).get(0);
+    public <R> R ask(String about, Invocation<? super C, R> question) {
+        return callEach(List.of(about), it -> it, (it, thing) -> question.of(it)).get(0);
     }
 
     /**
@@ -78,14 +78,14 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @param about describes an input in messages
      * @throws RunException if the component throws, returns null, or times out for any input
      */
-    public <A, R> List<R> askEach(List<A> things, Function<A, String> about, QuestionAbout<? super C, A, R> question) {
+    public <A, R> List<R> callEach(List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> question) {
         Turn turn = new Turn();
         Future<List<R>> answers = Bystander.call(() -> IntStream.range(0, things.size())
                 .mapToObj(i -> {
                     turn.begins(i);
                     TimeLeft.begins(Duration.ofSeconds(timeoutSeconds));
                     A thing = things.get(i);
-                    return askPatiently(about.apply(thing), it -> question.of(it, thing));
+                    return callWithoutTimeout(about.apply(thing), it -> question.of(it, thing));
                 })
                 .toList());
         try {
@@ -109,11 +109,11 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     private <R> R waited(Future<R> answers, Turn turn)
             throws ExecutionException, InterruptedException, TimeoutException {
         while (true) {
-            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.taken());
+            Duration left = Duration.ofSeconds(timeoutSeconds).minus(turn.elapsed());
             try {
                 return answers.get(left.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                if (turn.taken().toSeconds() >= timeoutSeconds) {
+                if (turn.elapsed().toSeconds() >= timeoutSeconds) {
                     throw e;
                 }
             }
@@ -124,7 +124,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * Like {@link #ask}, but on this thread and without a timeout. Use it inside a call that covers many inputs, so
      * that a failure names one of them, or for work of unpredictable duration.
      */
-    public <R> R askPatiently(String about, Question<? super C, R> question) {
+    public <R> R callWithoutTimeout(String about, Invocation<? super C, R> question) {
         try {
             return present(about, question.of(component));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
@@ -179,7 +179,7 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         }
 
         /** Returns the current call's elapsed time. */
-        Duration taken() {
+        Duration elapsed() {
             return Duration.ofNanos(System.nanoTime() - call.began);
         }
     }

@@ -69,7 +69,7 @@ public record InferenceGenerator(OpenPolicy policy) implements AutoCloseable {
     }
 
     /** Returns the context length minus the length of the longest prompt. */
-    public int room(List<Problem> problems) {
+    public int remainingContext(List<Problem> problems) {
         return policy.spec().text().maxPositions()
                 - problems.stream()
                         .mapToInt(problem -> policy.prompts().tokens(problem).length)

@@ -22,7 +22,7 @@ public record LoadedModel(String key, ModelJudge reward, JudgeModel model) {
                 .flatMap(declared -> declared.owners().stream())
                 .distinct()
                 .flatMap(owner -> owner.getValue() instanceof ModelJudge reward
-                        ? reward.asked().map(model -> new LoadedModel(owner.getKey(), reward, model)).stream()
+                        ? reward.localModel().map(model -> new LoadedModel(owner.getKey(), reward, model)).stream()
                         : Stream.empty())
                 .toList();
     }

@@ -14,7 +14,7 @@ import org.waggle.executor.policy.ModelSpec;
 /** Describes the language model or classifier that a reward declares with {@link org.waggle.common.spi.Resource}. */
 public interface ModelJudge extends Reward {
     /** Returns the model that each scoring process loads; empty if it runs on a server. */
-    Optional<JudgeModel> asked();
+    Optional<JudgeModel> localModel();
 
     /**
      * Validates the reward's settings against its model.
@@ -39,7 +39,7 @@ public interface ModelJudge extends Reward {
             }
             Map<String, Object> values = Records.values(keys);
             values.replaceAll((key, value) -> inheritingQuantization(value, recipe));
-            if (judge.asked().map(model -> recipe.model(model.source())).orElse(null)
+            if (judge.localModel().map(model -> recipe.model(model.source())).orElse(null)
                     instanceof ModelRecipe.Pretrained named) {
                 values.replace("quantization", Quantization.AUTO, named.quantization());
             }

@@ -63,10 +63,10 @@ record For(List<String> targets, Expression items, Expression condition, Body bo
             };
         }
 
-        private Object neighbour(int place) {
-            return place < 0 || place >= items.size()
+        private Object neighbour(int index) {
+            return index < 0 || index >= items.size()
                     ? new Undefined("there is no item before the first or after the last")
-                    : items.get(place);
+                    : items.get(index);
         }
     }
 }

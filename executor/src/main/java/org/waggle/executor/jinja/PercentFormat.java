@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 
 /** Python's {@code '%s of %d' % (a, b)}. */
 final class PercentFormat {
-    private static final Pattern PLACE = Pattern.compile("%([-0+ ]*)([0-9]{0,4})(\\.[0-9]{1,2})?([sdifrxX%])");
+    private static final Pattern PLACEHOLDER = Pattern.compile("%([-0+ ]*)([0-9]{0,4})(\\.[0-9]{1,2})?([sdifrxX%])");
 
     private PercentFormat() {}
 
     static String of(String format, List<?> values, Work work) {
-        Matcher matcher = PLACE.matcher(format);
+        Matcher matcher = PLACEHOLDER.matcher(format);
         StringBuilder text = new StringBuilder();
         int next = 0;
         while (matcher.find()) {
@@ -32,13 +32,13 @@ final class PercentFormat {
         return matcher.appendTail(text).toString();
     }
 
-    private static String shown(Matcher place, Object value) {
-        String kind = place.group(4);
-        String width = place.group(1) + place.group(2);
-        String precision = place.group(3) == null ? "" : place.group(3);
+    private static String shown(Matcher placeholder, Object value) {
+        String kind = placeholder.group(4);
+        String width = placeholder.group(1) + placeholder.group(2);
+        String precision = placeholder.group(3) == null ? "" : placeholder.group(3);
         if (kind.equals("s") || kind.equals("r")) {
             String text = kind.equals("s") ? PythonText.str(value) : PythonText.repr(value);
-            return format("%" + place.group(1).replace("0", "") + place.group(2) + precision + "s", text);
+            return format("%" + placeholder.group(1).replace("0", "") + placeholder.group(2) + precision + "s", text);
         }
         if (!Truth.isNumber(value)) {
             throw TemplateFailure.of("%%%s needs a number, not %s", kind, PythonText.type(value));

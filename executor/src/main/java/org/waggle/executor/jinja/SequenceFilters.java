@@ -65,8 +65,8 @@ final class SequenceFilters {
     }
 
     /** Returns the key function for a filter's {@code attribute} argument; the identity if there is none. */
-    private static UnaryOperator<Object> key(Arguments arguments, int place) {
-        Object attribute = arguments.value(place, "attribute", NoneValue.NONE);
+    private static UnaryOperator<Object> key(Arguments arguments, int index) {
+        Object attribute = arguments.value(index, "attribute", NoneValue.NONE);
         return attribute == NoneValue.NONE
                 ? UnaryOperator.identity()
                 : item -> reached(item, attribute, NoneValue.NONE);
@@ -114,9 +114,9 @@ final class SequenceFilters {
         if (!(value instanceof Map<?, ?> map)) {
             throw TemplateFailure.of("dictsort needs a dict, not %s", PythonText.type(value));
         }
-        int place = arguments.text(1, "by", "key").equals("key") ? 0 : 1;
+        int index = arguments.text(1, "by", "key").equals("key") ? 0 : 1;
         boolean sensitive = arguments.flag(0, "case_sensitive");
-        UnaryOperator<Object> key = item -> folded(Sequences.at(item, place), sensitive);
+        UnaryOperator<Object> key = item -> folded(Sequences.at(item, index), sensitive);
         return ordered(CollectionMethods.items(map), key, arguments.flag(2, "reverse"));
     }
 

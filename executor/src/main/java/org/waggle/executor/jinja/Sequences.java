@@ -54,7 +54,7 @@ final class Sequences {
     /** Python's {@code value[from:to:step]}; each bound may be {@code NoneValue}. */
     static Object slice(Object value, Object from, Object to, Object step) {
         List<Object> items = items(value);
-        long stride = step == NoneValue.NONE ? 1 : whole(step);
+        long stride = step == NoneValue.NONE ? 1 : integer(step);
         if (stride == 0) {
             throw TemplateFailure.of("a slice with step 0");
         }
@@ -75,12 +75,12 @@ final class Sequences {
         if (given == NoneValue.NONE) {
             return otherwise;
         }
-        long place = whole(given);
+        long place = integer(given);
         long index = place < 0 ? place + size : place;
         return stride > 0 ? Math.max(0, Math.min(index, size)) : Math.max(-1, Math.min(index, size - 1L));
     }
 
-    private static long whole(Object value) {
+    private static long integer(Object value) {
         if (value instanceof Long number) {
             return Math.max(-Integer.MAX_VALUE, Math.min(number, Integer.MAX_VALUE));
         }

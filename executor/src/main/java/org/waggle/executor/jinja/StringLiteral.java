@@ -8,7 +8,7 @@ package org.waggle.executor.jinja;
  */
 record StringLiteral(String value, int end) {
     private static final String SIMPLE = "\\'\"abfnrtv";
-    private static final String MEANT = "\\'\"\u0007\b\f\n\r\t\u000b";
+    private static final String UNESCAPED = "\\'\"\u0007\b\f\n\r\t\u000b";
 
     static StringLiteral read(String source, int begin, int line) {
         StringBuilder value = new StringBuilder();
@@ -32,7 +32,7 @@ record StringLiteral(String value, int end) {
         char kind = source.charAt(at);
         int simple = SIMPLE.indexOf(kind);
         if (simple >= 0) {
-            value.append(MEANT.charAt(simple));
+            value.append(UNESCAPED.charAt(simple));
             return at + 1;
         }
         return switch (kind) {

@@ -38,9 +38,9 @@ final class StringMethods {
             Map.entry("partition", (text, arguments) -> parted(text, arguments, true)),
             Map.entry("rpartition", (text, arguments) -> parted(text, arguments, false)),
             Map.entry("join", (text, arguments) -> joined(arguments.value(0, "iterable"), text, arguments.work())),
-            Map.entry("find", (text, arguments) -> place(text, text.indexOf(arguments.text(0, "sub")))),
-            Map.entry("rfind", (text, arguments) -> place(text, text.lastIndexOf(arguments.text(0, "sub")))),
-            Map.entry("index", (text, arguments) -> present(place(text, text.indexOf(arguments.text(0, "sub"))))),
+            Map.entry("find", (text, arguments) -> codePointIndex(text, text.indexOf(arguments.text(0, "sub")))),
+            Map.entry("rfind", (text, arguments) -> codePointIndex(text, text.lastIndexOf(arguments.text(0, "sub")))),
+            Map.entry("index", (text, arguments) -> present(codePointIndex(text, text.indexOf(arguments.text(0, "sub"))))),
             Map.entry("count", (text, arguments) -> (long) count(text, arguments.text(0, "sub"))),
             Map.entry("zfill", (text, arguments) -> filled(text, "0", arguments)),
             Map.entry("rjust", (text, arguments) -> filled(text, arguments.text(1, "fillchar", " "), arguments)),
@@ -151,7 +151,7 @@ final class StringMethods {
         return Tuple.of(text.substring(0, at), separator, text.substring(at + separator.length()));
     }
 
-    private static Object place(String text, int index) {
+    private static Object codePointIndex(String text, int index) {
         return (long) (index < 0 ? -1 : text.codePointCount(0, index));
     }
 

@@ -9,18 +9,18 @@ final class StringSplit {
     private StringSplit() {}
 
     static List<Object> forwards(String text, Arguments arguments) {
-        long most = most(arguments);
+        long max = maxSplits(arguments);
         return arguments.value(0, "sep", NoneValue.NONE) == NoneValue.NONE
-                ? atSpace(text, most)
-                : atSeparator(text, separator(arguments), most);
+                ? atSpace(text, max)
+                : atSeparator(text, separator(arguments), max);
     }
 
     /** Implements {@code rsplit} by splitting the reversed string. */
     static List<Object> backwards(String text, Arguments arguments) {
-        long most = most(arguments);
+        long max = maxSplits(arguments);
         List<Object> parts = arguments.value(0, "sep", NoneValue.NONE) == NoneValue.NONE
-                ? atSpace(reversed(text), most)
-                : atSeparator(reversed(text), reversed(separator(arguments)), most);
+                ? atSpace(reversed(text), max)
+                : atSeparator(reversed(text), reversed(separator(arguments)), max);
         parts.replaceAll(part -> reversed((String) part));
         Collections.reverse(parts);
         return parts;
@@ -30,7 +30,7 @@ final class StringSplit {
         return new StringBuilder(text).reverse().toString();
     }
 
-    private static long most(Arguments arguments) {
+    private static long maxSplits(Arguments arguments) {
         int given = arguments.integer(1, "maxsplit", -1);
         return given < 0 ? Long.MAX_VALUE : given;
     }
@@ -43,10 +43,10 @@ final class StringSplit {
         return separator;
     }
 
-    private static List<Object> atSeparator(String text, String separator, long most) {
+    private static List<Object> atSeparator(String text, String separator, long max) {
         List<Object> parts = new ArrayList<>();
         int from = 0;
-        for (int at = text.indexOf(separator); at >= 0 && parts.size() < most; at = text.indexOf(separator, from)) {
+        for (int at = text.indexOf(separator); at >= 0 && parts.size() < max; at = text.indexOf(separator, from)) {
             parts.add(text.substring(from, at));
             from = at + separator.length();
         }
@@ -54,10 +54,10 @@ final class StringSplit {
         return parts;
     }
 
-    private static List<Object> atSpace(String text, long most) {
+    private static List<Object> atSpace(String text, long max) {
         List<Object> parts = new ArrayList<>();
         int from = run(text, 0, true);
-        while (from < text.length() && parts.size() < most) {
+        while (from < text.length() && parts.size() < max) {
             int end = run(text, from, false);
             parts.add(text.substring(from, end));
             from = run(text, end, true);

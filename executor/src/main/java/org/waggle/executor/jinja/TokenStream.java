@@ -5,10 +5,10 @@ import org.waggle.executor.jinja.Token.Kind;
 
 /** The parsers' cursor over a template's tokens. */
 final class TokenStream {
-    private static final int DEEPEST = 200;
+    private static final int MAX_DEPTH = 200;
 
     private final List<Token> tokens;
-    private int place;
+    private int index;
     private int depth;
 
     TokenStream(List<Token> tokens) {
@@ -16,16 +16,16 @@ final class TokenStream {
     }
 
     Token current() {
-        return tokens.get(place);
+        return tokens.get(index);
     }
 
     Token following() {
-        return tokens.get(Math.min(place + 1, tokens.size() - 1));
+        return tokens.get(Math.min(index + 1, tokens.size() - 1));
     }
 
     Token next() {
         Token token = current();
-        place = Math.min(place + 1, tokens.size() - 1);
+        index = Math.min(index + 1, tokens.size() - 1);
         return token;
     }
 
@@ -70,8 +70,8 @@ final class TokenStream {
 
     /** Enters a nested construct and enforces the depth limit; pair it with {@link #leave}. */
     void enter() {
-        if (++depth > DEEPEST) {
-            throw failure("it nests more than " + DEEPEST + " deep");
+        if (++depth > MAX_DEPTH) {
+            throw failure("it nests more than " + MAX_DEPTH + " deep");
         }
     }
 

@@ -6,10 +6,10 @@ import java.util.Map;
 
 /** Tracks the resources that one rendering has used, and aborts a template that exceeds a limit. */
 final class Work {
-    private static final int MOST_STEPS = 2_000_000;
-    private static final int MOST_CHARACTERS = 64_000_000;
-    private static final long MOST_READ = 2_000_000_000;
-    private static final int DEEPEST = 400;
+    private static final int MAX_STEPS = 2_000_000;
+    private static final int MAX_CHARACTERS = 64_000_000;
+    private static final long MAX_READ = 2_000_000_000;
+    private static final int MAX_DEPTH = 400;
 
     private int steps;
     private long characters;
@@ -18,11 +18,11 @@ final class Work {
     private int line = 1;
 
     void enter() {
-        if (++steps > MOST_STEPS) {
-            throw TemplateFailure.of("it takes more than %,d steps", MOST_STEPS);
+        if (++steps > MAX_STEPS) {
+            throw TemplateFailure.of("it takes more than %,d steps", MAX_STEPS);
         }
-        if (++depth > DEEPEST) {
-            throw TemplateFailure.of("it calls and nests more than %d deep", DEEPEST);
+        if (++depth > MAX_DEPTH) {
+            throw TemplateFailure.of("it calls and nests more than %d deep", MAX_DEPTH);
         }
     }
 
@@ -33,16 +33,16 @@ final class Work {
     /** Counts characters or list elements that are about to be allocated. */
     void make(long size) {
         characters += size;
-        if (characters > MOST_CHARACTERS || size < 0) {
-            throw TemplateFailure.of("it produces more than %,d characters", MOST_CHARACTERS);
+        if (characters > MAX_CHARACTERS || size < 0) {
+            throw TemplateFailure.of("it produces more than %,d characters", MAX_CHARACTERS);
         }
     }
 
     /** Counts a read of a value by its length, because operations on it take proportional time. */
     void read(Object value) {
         read += value instanceof String text ? text.length() : value instanceof Collection<?> items ? items.size() : 1;
-        if (read > MOST_READ) {
-            throw TemplateFailure.of("it reads more than %,d characters", MOST_READ);
+        if (read > MAX_READ) {
+            throw TemplateFailure.of("it reads more than %,d characters", MAX_READ);
         }
     }
 

@@ -31,7 +31,7 @@ public record AdapterConfig(JsonNode root, String path) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TYPE = "LORA";
-    private static final String BEGINNING = "init_lora_weights";
+    private static final String INIT = "init_lora_weights";
     private static final String BASE = "base_model_name_or_path";
 
     /** Advice in error messages about an adapter that is not a plain LoRA. */
@@ -75,7 +75,7 @@ public record AdapterConfig(JsonNode root, String path) {
             "fan_in_fan_out");
 
     /** Initializations that leave the base weights unchanged; others move part of those weights into A and B. */
-    private static final Set<String> PLAIN_BEGINNINGS = Set.of("gaussian", "eva", "orthogonal", "mica", "nora");
+    private static final Set<String> PLAIN_INITS = Set.of("gaussian", "eva", "orthogonal", "mica", "nora");
 
     private static final String PLAIN = "one that does not modify the base model; save it with PEFT's"
             + " path_initial_model_for_weight_conversion, or merge it where it was trained";
@@ -110,7 +110,7 @@ public record AdapterConfig(JsonNode root, String path) {
         require(root.path("r").isInt(), path, "r", root, "an integer");
         require(root.path("lora_alpha").isNumber(), path, "lora_alpha", root, "a number");
         require(isName(root.path(BASE)), path, BASE, root, "a folder");
-        require(leavesTheBase(root.path(BEGINNING)), path, BEGINNING, root, PLAIN);
+        require(leavesTheBase(root.path(INIT)), path, INIT, root, PLAIN);
         AdapterConfig config = new AdapterConfig(root, path);
         root.fieldNames().forEachRemaining(key -> require(config.isSupported(key), path, key, root, UNKNOWN));
         return config;
@@ -143,7 +143,7 @@ public record AdapterConfig(JsonNode root, String path) {
      */
     Lora lora(LoraTargets ofBase, Set<String> adapted) {
         List<String> targets = ofBase.ofAdapter(adapted, names("target_modules"));
-        ofBase.objection("targets", targets).ifPresent(message -> {
+        ofBase.findError("targets", targets).ifPresent(message -> {
             throw RunException.input("Cannot read %s: %s", path, message);
         });
         int factor = isDoubled() ? 2 : 1;
@@ -190,7 +190,7 @@ public record AdapterConfig(JsonNode root, String path) {
 
     private static boolean leavesTheBase(JsonNode beginning) {
         return !beginning.isTextual()
-                || PLAIN_BEGINNINGS.contains(beginning.textValue().toLowerCase(Locale.ROOT));
+                || PLAIN_INITS.contains(beginning.textValue().toLowerCase(Locale.ROOT));
     }
 
     /** Accepts known keys, numbers and strings; newer PEFT versions enable new variants with a boolean or an object. */

@@ -271,6 +271,6 @@ record AdapterFolder(Storage storage, Path folder, String baseRevision) {
                 files.put(name, own.text(name));
             }
         }
-        return OwnTokenizer.isWhole(files) ? own.files() : files;
+        return OwnTokenizer.isComplete(files) ? own.files() : files;
     }
 }

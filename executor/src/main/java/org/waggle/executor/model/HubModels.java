@@ -40,7 +40,7 @@ public record HubModels(Storage storage, HubEnvironment environment) {
                             SavedSettings.COLUMNS_FILE,
                             SavedSettings.PRECISION_FILE,
                             SavedSettings.QUANTIZATION_FILE,
-                            ChatTemplate.FURTHER + "*" + ChatTemplate.SUFFIX))
+                            ChatTemplate.ADDITIONAL_FOLDER + "*" + ChatTemplate.SUFFIX))
             .toList();
 
     /** Uses this process's Hub environment. */

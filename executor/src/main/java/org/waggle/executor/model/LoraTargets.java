@@ -37,7 +37,7 @@ public record LoraTargets(List<String> modules) {
     }
 
     /** Returns the error message for the first target that selects no module. */
-    Optional<String> objection(String key, List<String> targets) {
+    Optional<String> findError(String key, List<String> targets) {
         Set<String> known = selectors(modules);
         return targets.stream()
                 .filter(target -> !known.contains(target))

@@ -52,7 +52,7 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
 
     private static final long LARGEST_TEXT_BYTES = 1L << 27;
 
-    private static final int MOST_TEMPLATES = 100;
+    private static final int MAX_TEMPLATES = 100;
 
     private static final int SHOWN_TENSORS = 4;
 
@@ -307,8 +307,8 @@ public record ModelFolder(Storage storage, Path folder, String baseRevision) {
     }
 
     List<String> furtherTemplates() {
-        return storage.listSome(new Path(folder, ChatTemplate.FURTHER), MOST_TEMPLATES).stream()
-                .map(file -> ChatTemplate.FURTHER + file.getPath().getName())
+        return storage.listSome(new Path(folder, ChatTemplate.ADDITIONAL_FOLDER), MAX_TEMPLATES).stream()
+                .map(file -> ChatTemplate.ADDITIONAL_FOLDER + file.getPath().getName())
                 .filter(name -> name.endsWith(ChatTemplate.SUFFIX))
                 .toList();
     }

@@ -50,13 +50,13 @@ public record ModelSource(Storage storage, Path path, Optional<HubId> hub, Strin
                                         ? Optional.empty()
                                         : Optional.of(models.download(id)))
                                 .map(models::folder)));
-        source.objection().ifPresent(reason -> {
+        source.findError().ifPresent(reason -> {
             throw RunException.input("Cannot read model %s: %s", Storage.shown(source.path()), reason);
         });
         return source;
     }
 
-    private Optional<String> objection() {
+    private Optional<String> findError() {
         if (!storage.exists(path)) {
             return Optional.empty();
         }

@@ -66,7 +66,7 @@ public final class Models {
             return models;
         }
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
-        return store.latestIntact(told -> {})
+        return store.latestIntact(message -> {})
                 .map(manifest -> store.folder(manifest.step()))
                 .map(saved -> models.stream()
                         .map(model -> withSavedTokenizer(model, storage, saved))
@@ -88,7 +88,7 @@ public final class Models {
             throw new IllegalStateException("Missing value: models." + name);
         }
         Model opened = open(name, model, recipe, storage);
-        requireRoom(recipe, opened.spec().modality());
+        requireFits(recipe, opened.spec().modality());
         if (opened.spec().isEncoder() && trains(name, recipe).anyMatch(Objective::readsHiddenStates)) {
             throw RunException.input(
                     "Invalid objective: it reads hidden states, and models.%s is an encoder (use a decoder, or the objective bradley-terry)",
@@ -97,16 +97,16 @@ public final class Models {
         return RewardModels.withAttributes(opened, trains(name, recipe).toList());
     }
 
-    private static void requireRoom(Recipe recipe, Modality model) {
+    private static void requireFits(Recipe recipe, Modality model) {
         recipe.phases()
                 .forEach(phase -> phase.sampling()
                         .ifPresent(
-                                sampling -> requireRoom("phases.%s.sampler".formatted(phase.name()), sampling, model)));
+                                sampling -> requireFits("phases.%s.sampler".formatted(phase.name()), sampling, model)));
         recipe.evaluators()
-                .forEach((name, evaluator) -> requireRoom("evaluators." + name, evaluator.sampling(), model));
+                .forEach((name, evaluator) -> requireFits("evaluators." + name, evaluator.sampling(), model));
     }
 
-    private static void requireRoom(String where, SamplingSettings settings, Modality model) {
+    private static void requireFits(String where, SamplingSettings settings, Modality model) {
         int positions = model.withinContext(settings.maxTokens() + 1L);
         if (settings.maxTokens() >= positions) {
             throw RunException.input(
@@ -220,7 +220,7 @@ public final class Models {
                         opened.spec().name(), recipe.path());
             }
             LoraTargets.of(opened.spec().shape())
-                    .objection(
+                    .findError(
                             "models.%s.adapter.targets".formatted(opened.spec().name()), lora.targets())
                     .ifPresent(message -> {
                         throw RunException.input("%s", message);

@@ -104,7 +104,7 @@ record OptionalHubFiles(HubEnvironment environment, HubId pinned) {
         return listing().orElse(List.of()).stream()
                 .filter(file -> PROMPT_FILES.contains(file)
                         || OTHER_FILES.contains(file)
-                        || file.startsWith(ChatTemplate.FURTHER))
+                        || file.startsWith(ChatTemplate.ADDITIONAL_FOLDER))
                 .filter(file -> !Files.exists(snapshot().resolve(file)))
                 .toList();
     }

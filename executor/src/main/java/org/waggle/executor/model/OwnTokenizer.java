@@ -40,7 +40,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns whether the files contain a complete tokenizer. */
-    static boolean isWhole(Map<String, String> files) {
+    static boolean isComplete(Map<String, String> files) {
         return files.containsKey(Tokenizer.RULES_FILE) && files.containsKey(Tokenizer.CONFIG_FILE);
     }
 
@@ -57,13 +57,13 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
 
     /** Returns the adapted model's configuration and tokenizer files. */
     Map<String, String> files() {
-        Map<String, String> files = isWhole(own) ? replaced(base, own) : new TreeMap<>(base);
+        Map<String, String> files = isComplete(own) ? replaced(base, own) : new TreeMap<>(base);
         boolean hasTemplate = !template(own).isNull();
-        if (hasTemplate != isWhole(own)) {
+        if (hasTemplate != isComplete(own)) {
             putTemplate(files, hasTemplate ? own : base);
         }
         String eos = special(own, END);
-        if (!isWhole(own) || eos.equals(special(base, END)) || !tokens(own).containsKey(eos)) {
+        if (!isComplete(own) || eos.equals(special(base, END)) || !tokens(own).containsKey(eos)) {
             return files;
         }
         // transformers stops at the ids in the base's configuration, which a merged model would inherit.
@@ -76,10 +76,10 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
     /** Returns a hint if the adapter's tokenizer differs from the base model's. */
     List<String> hints() {
         List<String> others = new ArrayList<>();
-        if (isWhole(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
+        if (isComplete(own) && !hasTheRulesOfItsBase() && !tokens(own).equals(tokens(base))) {
             others.add("a different vocabulary");
         }
-        if (isWhole(own) && !special(own, END).equals(special(base, END))) {
+        if (isComplete(own) && !special(own, END).equals(special(base, END))) {
             others.add("a different EOS token");
         }
         if (!template(own).isNull() && !template(own).equals(template(base))) {
@@ -99,7 +99,7 @@ record OwnTokenizer(Path folder, Map<String, String> own, Map<String, String> ba
      * @throws RunException if any other token has no embedding
      */
     OwnTokenizer within(ModelShape shape) {
-        if (!isWhole(own) || hasTheRulesOfItsBase()) {
+        if (!isComplete(own) || hasTheRulesOfItsBase()) {
             return this;
         }
         int vocabulary = vocabulary(shape);

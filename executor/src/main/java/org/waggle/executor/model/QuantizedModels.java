@@ -29,7 +29,7 @@ public final class QuantizedModels {
         if (quantization == Quantization.AUTO || quantization == spec.quantization()) {
             return spec;
         }
-        ModelSpec changed = quantization == Quantization.NF4 ? mostQuantized(spec) : spec.withQuantized(Set.of());
+        ModelSpec changed = quantization == Quantization.NF4 ? maxQuantized(spec) : spec.withQuantized(Set.of());
         if (changed.quantization() != quantization) {
             throw RunException.input(
                     "Invalid quantization: nf4 (only language and reward models can be quantized, and %s generates %s; remove the setting)",
@@ -39,7 +39,7 @@ public final class QuantizedModels {
     }
 
     /** Returns a description with as many layers in NF4 as the model allows, unless some already are. */
-    public static ModelSpec mostQuantized(ModelSpec spec) {
+    public static ModelSpec maxQuantized(ModelSpec spec) {
         if (spec.quantization() == Quantization.NF4) {
             return spec;
         }

@@ -41,17 +41,17 @@ public record RunFolders(Storage storage) {
 
     /** Returns the folder of a run's dataset snapshots, without checking that the source is a run. */
     public Path data(String source) {
-        return meant(source).data();
+        return resolveRun(source).data();
     }
 
     /** Returns whether the source is a run, or a series with a promoted run. */
     public boolean isRun(String source) {
-        return storage.exists(meant(source).recipe());
+        return storage.exists(resolveRun(source).recipe());
     }
 
     /** Returns a run's folder; for a series, that of its promoted run. */
     public RunFolder open(String run) {
-        RunFolder folder = meant(run);
+        RunFolder folder = resolveRun(run);
         if (!storage.exists(folder.recipe())) {
             throw RunException.input("Cannot read %s: %s", run, lack(folder));
         }
@@ -74,7 +74,7 @@ public record RunFolders(Storage storage) {
         return runs.isEmpty() ? List.of(open(source)) : runs;
     }
 
-    private RunFolder meant(String source) {
+    private RunFolder resolveRun(String source) {
         SeriesFolder series = new SeriesFolder(storage.qualified(source));
         return series.promoted(storage)
                 .map(promoted -> series.run(promoted.run()))

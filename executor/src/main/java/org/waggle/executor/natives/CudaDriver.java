@@ -44,7 +44,7 @@ public final class CudaDriver {
         private static final double GIBI = 1L << 30;
 
         /** Returns the name and memory size for display. */
-        public String told() {
+        public String describe() {
             return "%s, %.0f GiB".formatted(name, bytes / GIBI);
         }
     }

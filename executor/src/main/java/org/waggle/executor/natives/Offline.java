@@ -29,12 +29,12 @@ public final class Offline {
         System.setProperty("OPT_OUT_TRACKING", "true");
         // With a GPU, DJL would look for a GPU build of tokenizers, which its jar lacks.
         System.setProperty("RUST_FLAVOR", "cpu");
-        String said = environment.get(VARIABLE);
-        if (said != null && !Boolean.parseBoolean(said)) {
+        String text = environment.get(VARIABLE);
+        if (text != null && !Boolean.parseBoolean(text)) {
             throw new RunException(
                     FailureKind.RESOURCE,
                     "Invalid %1$s: '%2$s' (must be true or not set, as nothing is downloaded at run time; for executors --conf spark.executorEnv.%1$s=true)"
-                            .formatted(VARIABLE, said));
+                            .formatted(VARIABLE, text));
         }
     }
 }

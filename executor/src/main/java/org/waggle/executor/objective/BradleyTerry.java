@@ -37,11 +37,11 @@ public record BradleyTerry(
         @Later @Default("0") @Doc("Weight of (chosen score + rejected score)², which centers the scores on 0, >= 0.")
         double centerCoefficient)
         implements Objective {
-    private static final int MOST = 64;
+    private static final int MAX_HEADS = 64;
 
     /** Validates the ranges. */
     public BradleyTerry {
-        Check.that(heads >= 1 && heads <= MOST, "heads", heads, "must be in [1, %d]".formatted(MOST));
+        Check.that(heads >= 1 && heads <= MAX_HEADS, "heads", heads, "must be in [1, %d]".formatted(MAX_HEADS));
         Check.that(
                 centerCoefficient >= 0 && Double.isFinite(centerCoefficient),
                 "center-coefficient",

@@ -40,7 +40,7 @@ public record EntropyBonus(
 
     @Override
     public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
-        return EntropyTerm.takenFrom(objective.loss(item, sequences, totals), sequences, sequence -> {
+        return EntropyTerm.subtractedFrom(objective.loss(item, sequences, totals), sequences, sequence -> {
             double[] weights = new double[sequence.length()];
             Arrays.fill(weights, item.weight() * coefficient * aggregation.tokenWeight(sequence, totals));
             return weights;

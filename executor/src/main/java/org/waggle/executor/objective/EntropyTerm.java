@@ -16,7 +16,7 @@ public final class EntropyTerm {
      *
      * @param weights weight of each token of a sequence, [tokens]; treated as constant in the gradient
      */
-    public static ItemLoss takenFrom(
+    public static ItemLoss subtractedFrom(
             ItemLoss inner, List<TokenArrays> sequences, Function<TokenArrays, double[]> weights) {
         double loss = inner.loss();
         List<Derivatives> derivatives = new ArrayList<>();

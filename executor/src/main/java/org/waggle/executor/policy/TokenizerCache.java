@@ -17,13 +17,13 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public final class TokenizerCache {
     /** Maximum number of cached tokenizers. */
-    static final int MOST = 16;
+    static final int MAX_SIZE = 16;
 
     private static final Map<Map<String, String>, Opened> OPEN =
-            Collections.synchronizedMap(new LinkedHashMap<>(MOST, 0.75f, true) {
+            Collections.synchronizedMap(new LinkedHashMap<>(MAX_SIZE, 0.75f, true) {
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<Map<String, String>, Opened> eldest) {
-                    return size() > MOST;
+                    return size() > MAX_SIZE;
                 }
             });
 

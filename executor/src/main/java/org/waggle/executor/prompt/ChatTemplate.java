@@ -30,7 +30,7 @@ public final class ChatTemplate {
     public static final String FILE = "chat_template.jinja";
 
     /** Folder of additional named templates. */
-    public static final String FURTHER = "additional_chat_templates/";
+    public static final String ADDITIONAL_FOLDER = "additional_chat_templates/";
 
     /** Extension of template files. */
     public static final String SUFFIX = ".jinja";
@@ -78,8 +78,8 @@ public final class ChatTemplate {
         sources.forEach((name, source) -> templates.put(name, Template.of(source)));
         // Additional templates are parsed lazily, since they may never be used.
         files.forEach((name, text) -> {
-            if (name.startsWith(FURTHER) && name.endsWith(SUFFIX)) {
-                sources.putIfAbsent(name.substring(FURTHER.length(), name.length() - SUFFIX.length()), text);
+            if (name.startsWith(ADDITIONAL_FOLDER) && name.endsWith(SUFFIX)) {
+                sources.putIfAbsent(name.substring(ADDITIONAL_FOLDER.length(), name.length() - SUFFIX.length()), text);
             }
         });
         return sources.isEmpty()

@@ -70,13 +70,13 @@ final class Messages {
         Optional<JsonNode> reasoning =
                 NAMES.stream().filter(message::hasNonNull).map(message::get).findFirst();
         ObjectNode rendered = JsonNodeFactory.instance.objectNode();
-        reasoning.ifPresent(said -> rendered.set(THINKING, said));
+        reasoning.ifPresent(value -> rendered.set(THINKING, value));
         message.properties().forEach(field -> {
             if (!field.getValue().isNull()) {
                 rendered.set(field.getKey(), field.getValue());
             }
         });
-        reasoning.ifPresent(said -> rendered.set(REASONING, said));
+        reasoning.ifPresent(value -> rendered.set(REASONING, value));
         return rendered;
     }
 }

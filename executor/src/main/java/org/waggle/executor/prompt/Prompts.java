@@ -102,21 +102,21 @@ public final class Prompts {
     }
 
     /** Returns whether the chat template reads the clock when it renders a problem. */
-    public boolean askForDay(Problem problem) {
-        return usesTemplate(problem) && asksForDay(chat(problem));
+    public boolean usesDate(Problem problem) {
+        return usesTemplate(problem) && readsClock(chat(problem));
     }
 
     /** Returns the template variable that overrides the date, if there is one. */
-    public Optional<String> variableOfDay(Problem problem) {
+    public Optional<String> dateVariable(Problem problem) {
         return template().optional().stream()
-                .filter(name -> !asksForDay(chat(problem).put(name, "")))
+                .filter(name -> !readsClock(chat(problem).put(name, "")))
                 .findFirst();
     }
 
-    private boolean asksForDay(ObjectNode chat) {
+    private boolean readsClock(ObjectNode chat) {
         RecordingClock asked = new RecordingClock(clock);
         template().text(withTools(chat), asked);
-        return asked.isAsked();
+        return asked.wasRead();
     }
 
     /** The model's tokenizer. */
@@ -361,7 +361,7 @@ public final class Prompts {
     }
 
     private ObjectNode chat(Problem problem, ArrayNode completion) {
-        ObjectNode chat = problem.chat().isEmpty() ? asked(problem.prompt()) : parsed(problem.chat());
+        ObjectNode chat = problem.chat().isEmpty() ? userChat(problem.prompt()) : parsed(problem.chat());
         withSettings(chat).withArray(MESSAGES).addAll(completion);
         return usesTranscript() ? chat : OpenAiToolCalls.normalize(chat, this::render);
     }
@@ -375,7 +375,7 @@ public final class Prompts {
         return chat;
     }
 
-    private static ObjectNode asked(String prompt) {
+    private static ObjectNode userChat(String prompt) {
         ObjectNode chat = JsonNodeFactory.instance.objectNode();
         chat.putArray(MESSAGES).add(message("user", prompt));
         return chat;

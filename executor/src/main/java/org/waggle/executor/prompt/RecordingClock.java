@@ -7,19 +7,19 @@ import java.time.ZoneId;
 /** A clock that records whether it has been read. */
 final class RecordingClock extends Clock {
     private final Clock clock;
-    private boolean asked;
+    private boolean read;
 
     RecordingClock(Clock clock) {
         this.clock = clock;
     }
 
-    boolean isAsked() {
-        return asked;
+    boolean wasRead() {
+        return read;
     }
 
     @Override
     public Instant instant() {
-        asked = true;
+        read = true;
         return clock.instant();
     }
 

@@ -46,7 +46,7 @@ public final class TokenizerEdits {
         Map<String, String> all =
                 recipe.eosToken().isEmpty() ? new TreeMap<>(files) : withEos(files, recipe.eosToken(), tokenizer);
         if (!recipe.chatTemplate().isEmpty()) {
-            all.keySet().removeIf(name -> name.startsWith(ChatTemplate.FURTHER));
+            all.keySet().removeIf(name -> name.startsWith(ChatTemplate.ADDITIONAL_FOLDER));
             all.put(ChatTemplate.FILE, recipe.chatTemplate());
             edit(all, Tokenizer.CONFIG_FILE, config -> config.remove("chat_template"));
         }

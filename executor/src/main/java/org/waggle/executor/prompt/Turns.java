@@ -51,7 +51,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                     throw untold(i);
                 }
                 passages.add(new Passage(Continuation.encode(tokenizer, whole, done, turn.begin()), false));
-                addSaid(passages, Continuation.encode(tokenizer, whole, turn.begin(), turn.end()));
+                addAssistantTurn(passages, Continuation.encode(tokenizer, whole, turn.begin(), turn.end()));
                 done = turn.end();
             }
         }
@@ -115,7 +115,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     /** Adds an assistant turn. Template text after its last stop token, such as a line break, is added as context. */
-    private void addSaid(List<Passage> passages, int[] tokens) {
+    private void addAssistantTurn(List<Passage> passages, int[] tokens) {
         int end = tokens.length;
         for (int i = 0; i < tokens.length; i++) {
             if (tokenizer.ends(tokens[i])) {
@@ -170,22 +170,22 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     /**
      * Returns the length in characters of the end-of-turn text, excluding anything that only ends a whole conversation.
      */
-    private int ending(String behind, String rest, int message) {
-        int length = commonPrefix(behind, rest);
-        if (length == behind.length()) {
+    private int ending(String after, String rest, int message) {
+        int length = commonPrefix(after, rest);
+        if (length == after.length()) {
             return length;
         }
         for (int i = Math.min(length, LONGEST_END); i > 0; i--) {
-            int[] tokens = tokenizer.encode(behind.substring(0, i));
+            int[] tokens = tokenizer.encode(after.substring(0, i));
             if (tokens.length > 0 && tokenizer.ends(tokens[tokens.length - 1])) {
                 return i;
             }
         }
         // Phi-3 ends a turn with a special token that only some folders list as EOS.
-        int[] shared = tokenizer.encode(behind.substring(0, length));
+        int[] shared = tokenizer.encode(after.substring(0, length));
         int[] first = Arrays.copyOf(shared, Math.min(1, shared.length));
         String marker = tokenizer.decodeVerbatim(first);
-        if (!marker.isEmpty() && tokenizer.decode(first).isEmpty() && behind.startsWith(marker)) {
+        if (!marker.isEmpty() && tokenizer.decode(first).isEmpty() && after.startsWith(marker)) {
             return marker.length();
         }
         throw untold(message);
@@ -226,7 +226,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
     }
 
     /** Returns a copy of the conversation with one message replaced by the given assistant text. */
-    private ObjectNode with(int message, String said) {
+    private ObjectNode with(int message, String text) {
         ObjectNode other = chat.deepCopy();
         ((ArrayNode) other.path(MESSAGES))
                 .set(
@@ -234,7 +234,7 @@ record Turns(Tokenizer tokenizer, Function<ObjectNode, String> template, ObjectN
                         JsonNodeFactory.instance
                                 .objectNode()
                                 .put("role", "assistant")
-                                .put(CONTENT, said));
+                                .put(CONTENT, text));
         return other;
     }
 

@@ -26,9 +26,9 @@ public record Column(@Doc("Column name.") String name) implements CompletionRewa
     }
 
     private double value(Problem problem) {
-        String said = name.equals("answer") ? problem.answer() : problem.extra().getOrDefault(name, "");
+        String text = name.equals("answer") ? problem.answer() : problem.extra().getOrDefault(name, "");
         try {
-            double value = Double.parseDouble(said);
+            double value = Double.parseDouble(text);
             if (Double.isFinite(value)) {
                 return value;
             }
@@ -37,6 +37,6 @@ public record Column(@Doc("Column name.") String name) implements CompletionRewa
         }
         throw RunException.input(
                 "Invalid %s: '%s' of problem %s (must be a finite number: the reward column reads it)",
-                name, said, problem.id());
+                name, text, problem.id());
     }
 }

@@ -41,8 +41,8 @@ public record FormatTags(
         String text = opened(completion) + completion.text();
         int end = 0;
         for (String tag : tags) {
-            int open = onlyPlace(text, "<" + tag + ">");
-            int close = onlyPlace(text, "</" + tag + ">");
+            int open = uniqueIndex(text, "<" + tag + ">");
+            int close = uniqueIndex(text, "</" + tag + ">");
             if (open < end || close < open || !text.substring(end, open).isBlank()) {
                 return 0;
             }
@@ -62,7 +62,7 @@ public record FormatTags(
     }
 
     /** Returns the tag's index, or -1 unless it occurs exactly once. */
-    private static int onlyPlace(String text, String tag) {
+    private static int uniqueIndex(String text, String tag) {
         int first = text.indexOf(tag);
         return first == text.lastIndexOf(tag) ? first : -1;
     }

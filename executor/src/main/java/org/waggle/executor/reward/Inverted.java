@@ -45,9 +45,9 @@ public record Inverted(@Doc("Reward to invert.") Reward reward) implements Rewar
 
     @Override
     public Scores score(Group group, StepContext context) {
-        Scores said = reward.score(group, context);
-        double[] inverted = Arrays.stream(said.values()).map(score -> 1 - score).toArray();
-        return new Scores(inverted, new double[inverted.length][0], said.remarks());
+        Scores scores = reward.score(group, context);
+        double[] inverted = Arrays.stream(scores.values()).map(score -> 1 - score).toArray();
+        return new Scores(inverted, new double[inverted.length][0], scores.remarks());
     }
 
     @Override

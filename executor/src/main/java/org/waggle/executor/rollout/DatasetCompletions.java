@@ -34,12 +34,12 @@ public record DatasetCompletions(Guarded<Task> task, Seed runSeed, SamplingSetti
 
     /** Builds the group of a training problem's own completions. */
     public Group group(Prompts prompts, GroupId id, long index, long version) {
-        Given given = task.askPatiently("training problem " + index, it -> {
+        Given given = task.callWithoutTimeout("training problem " + index, it -> {
             Problem problem = it.problem(runSeed, Split.TRAIN, index);
             return new Given(problem, texts(it, problem, index));
         });
         List<TrainingSequence> replies = given.texts().stream()
-                .map(text -> new CompletionEncoder(prompts).reply(given.problem(), text))
+                .map(text -> new CompletionEncoder(prompts).completion(given.problem(), text))
                 .toList();
         List<Completion> completions = new ArrayList<>();
         for (TrainingSequence reply : replies) {

@@ -16,7 +16,7 @@ public interface GroupSampler extends Serializable {
     int longestPrompt(ModelSpec model, List<Sampler.Request> requests);
 
     /** Returns an upper bound on the sequences that it keeps open at once. */
-    default int mostSequences(List<Sampler.Request> requests) {
+    default int maxSequences(List<Sampler.Request> requests) {
         return requests.stream().mapToInt(Sampler.Request::samples).sum();
     }
 

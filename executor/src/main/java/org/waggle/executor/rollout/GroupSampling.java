@@ -36,7 +36,7 @@ public record GroupSampling(GroupSampler sampler, int slots, Optional<CandidateS
     private List<Group> decode(OpenPolicy policy, long version, List<GroupId> ids, List<Sampler.Request> requests) {
         int longest = sampler.longestPrompt(policy.spec(), requests);
         // The KV cache has a row for every slot, used or not.
-        int used = Math.max(1, Math.min(slots, sampler.mostSequences(requests)));
+        int used = Math.max(1, Math.min(slots, sampler.maxSequences(requests)));
         try (DecodingSession session =
                 policy.decoding(used, longest + sampler.settings().maxTokens())) {
             return sample(policy.spec(), new CollectedRollout(requests, session), version, ids);

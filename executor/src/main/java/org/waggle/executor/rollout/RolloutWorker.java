@@ -72,7 +72,7 @@ public record RolloutWorker(
     }
 
     private List<Problem> problems(List<RolloutRequest> wanted) {
-        return task.askEach(
+        return task.callEach(
                 wanted,
                 each -> "problem %d of split %s".formatted(each.problem(), split),
                 (it, each) -> it.problem(runSeed, split, each.problem()));

@@ -31,9 +31,9 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
 
     /** A search can use any number of sequences for one completion. */
     @Override
-    public int mostSequences(List<Sampler.Request> requests) {
+    public int maxSequences(List<Sampler.Request> requests) {
         return sampler.component() instanceof PlainSampler
-                ? GroupSampler.super.mostSequences(requests)
+                ? GroupSampler.super.maxSequences(requests)
                 : Integer.MAX_VALUE;
     }
 
@@ -44,7 +44,7 @@ public record SingleTurns(Guarded<Sampler> sampler) implements GroupSampler {
         Prompts prompts = TokenizerCache.prompts(model);
         String about = "%d groups starting at %s"
                 .formatted(groups.size(), groups.get(0).id());
-        List<List<Completion>> completions = sampler.askPatiently(about, it -> {
+        List<List<Completion>> completions = sampler.callWithoutTimeout(about, it -> {
             it.sample(rollout);
             List<List<Completion>> sampled = rollout.completions();
             IntStream.range(0, groups.size())

@@ -32,7 +32,7 @@ record StopStrings(List<String> texts) {
                 0,
                 texts.stream()
                         .mapToInt(text::indexOf)
-                        .filter(place -> place >= 0)
+                        .filter(index -> index >= 0)
                         .min()
                         .orElse(text.length()));
     }

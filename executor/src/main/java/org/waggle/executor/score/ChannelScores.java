@@ -57,9 +57,9 @@ record ChannelScores(Group group, SortedMap<String, Scores> channels, SortedMap<
     }
 
     /** Returns the indices of the completions without failures. */
-    int[] places() {
+    int[] scoredIndices() {
         return IntStream.range(0, group.size())
-                .filter(place -> !failures.containsKey(place))
+                .filter(index -> !failures.containsKey(index))
                 .toArray();
     }
 

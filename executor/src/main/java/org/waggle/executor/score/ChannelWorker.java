@@ -61,13 +61,13 @@ public record ChannelWorker(
     ChannelScores judge(String name, Reward reward, Group group) {
         SortedMap<Integer, String> failures = new TreeMap<>();
         List<Integer> order = new ArrayList<>();
-        for (int place = 0; place < group.size(); place++) {
-            Completion completion = group.completions().get(place);
+        for (int position = 0; position < group.size(); position++) {
+            Completion completion = group.completions().get(position);
             String why = completion.extra().get(Completion.EPISODE_FAILURE);
             if (why == null) {
-                order.add(place);
+                order.add(position);
             } else {
-                missing(new RunException(FailureKind.INPUT, why), group.with(List.of(completion)), place, failures);
+                missing(new RunException(FailureKind.INPUT, why), group.with(List.of(completion)), position, failures);
             }
         }
         if (failures.isEmpty()) {
@@ -85,7 +85,7 @@ public record ChannelWorker(
         }
         order.addAll(failed);
         scores = scores.followedBy(Scores.of(
-                        failed.stream().mapToDouble(place -> Double.NaN).toArray()))
+                        failed.stream().mapToDouble(position -> Double.NaN).toArray()))
                 .at(IntStream.range(0, group.size()).map(order::indexOf).toArray());
         return new ChannelScores(group, new TreeMap<>(Map.of(name, scores)), failures);
     }
@@ -95,11 +95,11 @@ public record ChannelWorker(
         StepContext own = context(group, context.seed().at("reward").at(name));
         Channel channel = new Channel(new Guarded<>("reward " + name, reward, timeoutSeconds), own);
         Scores scores = scores(channel, group, failures);
-        for (int place = 0; place < group.size(); place++) {
-            if (scores.remarks().get(place).isFailure()) {
-                Group one = group.with(List.of(group.completions().get(place)));
-                String why = scores.remarks().get(place).failure();
-                missing(channel.told(RunException.input("%s", why), one), one, place, failures);
+        for (int index = 0; index < group.size(); index++) {
+            if (scores.remarks().get(index).isFailure()) {
+                Group one = group.with(List.of(group.completions().get(index)));
+                String why = scores.remarks().get(index).failure();
+                missing(channel.withContext(RunException.input("%s", why), one), one, index, failures);
             }
         }
         return new ChannelScores(group, new TreeMap<>(Map.of(name, scores)), failures);
@@ -121,13 +121,13 @@ public record ChannelWorker(
 
     private Scores alone(Channel channel, Group group, SortedMap<Integer, String> failures) {
         Scores all = Scores.of();
-        for (int place = 0; place < group.size(); place++) {
-            Group one = group.with(List.of(group.completions().get(place)));
+        for (int index = 0; index < group.size(); index++) {
+            Group one = group.with(List.of(group.completions().get(index)));
             Scores scores;
             try {
                 scores = channel.scores(one);
             } catch (RunException e) {
-                scores = missing(e, one, place, failures);
+                scores = missing(e, one, index, failures);
             }
             all = all.followedBy(scores);
         }
@@ -192,23 +192,23 @@ public record ChannelWorker(
         }
 
         Scores scores(Group group) {
-            Guarded.Question<Reward, Scores> question = it -> checked(reward, group, said(it, group));
+            Guarded.Invocation<Reward, Scores> question = it -> checked(reward, group, callReward(it, group));
             return reward.component().hasTimeLimit()
                     ? reward.ask(about(group), question)
-                    : reward.askPatiently(about(group), question);
+                    : reward.callWithoutTimeout(about(group), question);
         }
 
         /** Calls the reward, and adds its name and the group to its error messages. */
-        private Scores said(Reward asked, Group group) {
+        private Scores callReward(Reward asked, Group group) {
             try {
                 return asked.score(group, context);
             } catch (RunException e) {
-                throw told(e, group);
+                throw withContext(e, group);
             }
         }
 
-        RunException told(RunException said, Group of) {
-            return said.withSuffix(" (%s; %s)".formatted(reward.name(), about(of)));
+        RunException withContext(RunException failure, Group of) {
+            return failure.withSuffix(" (%s; %s)".formatted(reward.name(), about(of)));
         }
     }
 }

@@ -34,14 +34,14 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
         return ScoringQueue.score(groups, group -> read, this::measure);
     }
 
-    private Measured measure(ChannelScores judged) {
-        Group group = judged.group();
-        int[] places = judged.places();
-        ScoredGroup marked = judged.marked();
+    private Measured measure(ChannelScores scores) {
+        Group group = scores.group();
+        int[] indices = scores.scoredIndices();
+        ScoredGroup marked = scores.marked();
         SortedMap<String, Double> metrics =
-                places.length == 0 ? new TreeMap<>() : measure(group, ChannelScores.zeroFilled(marked.at(places)));
+                indices.length == 0 ? new TreeMap<>() : measure(group, ChannelScores.zeroFilled(marked.at(indices)));
         LoggedMetrics.of(marked.group()).means().forEach((name, mean) -> metrics.putIfAbsent(name, mean));
-        return new Measured(group.id(), metrics, judged.failed());
+        return new Measured(group.id(), metrics, scores.failed());
     }
 
     private SortedMap<String, Double> measure(Group group, ScoredGroup judged) {

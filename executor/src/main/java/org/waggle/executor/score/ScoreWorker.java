@@ -53,7 +53,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return ScoringQueue.score(
                 groups,
                 worker.andThen(ScoreWorker::channels),
-                judged -> worker.apply(judged.group()).compose(judged));
+                scores -> worker.apply(scores.group()).compose(scores));
     }
 
     /** Returns a worker for one channel, or for the sum of all if its name is empty. */
@@ -78,18 +78,18 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         return score(List.of(group)).get(0);
     }
 
-    private ScoredGroup compose(ChannelScores judged) {
-        ScoredGroup marked = judged.marked();
-        int[] places = judged.places();
-        if (places.length == 0) {
+    private ScoredGroup compose(ChannelScores scores) {
+        ScoredGroup marked = scores.marked();
+        int[] indices = scores.scoredIndices();
+        if (indices.length == 0) {
             return marked;
         }
-        ScoredGroup intact = ChannelScores.zeroFilled(marked.at(places));
+        ScoredGroup intact = ChannelScores.zeroFilled(marked.at(indices));
         double[] composed = composed(intact);
         List<Completion> completions = new ArrayList<>(marked.group().completions());
-        for (int i = 0; i < places.length; i++) {
-            marked.rewards()[places[i]] = composed[i];
-            completions.set(places[i], withTurnRewards(intact, i));
+        for (int i = 0; i < indices.length; i++) {
+            marked.rewards()[indices[i]] = composed[i];
+            completions.set(indices[i], withTurnRewards(intact, i));
         }
         return new ScoredGroup(marked.group().with(completions), marked.channels(), marked.rewards());
     }
@@ -114,11 +114,11 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
 
     private double[] composed(ScoredGroup judged) {
         Group group = judged.group();
-        SortedMap<String, Scores> said = judged.channels();
+        SortedMap<String, Scores> scores = judged.channels();
         StepContext context = channels.context(group, channels.context().seed().at("compose"));
         return composer.ask(
                         ChannelWorker.about(group),
-                        it -> ChannelWorker.checked(composer, group, Scores.of(it.compose(group, said, context))))
+                        it -> ChannelWorker.checked(composer, group, Scores.of(it.compose(group, scores, context))))
                 .values();
     }
 

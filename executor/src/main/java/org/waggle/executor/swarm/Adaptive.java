@@ -37,23 +37,23 @@ public record Adaptive(
 
     @Override
     public Shares shares(Shares recipe, List<Round> rounds) {
-        int most = Math.max(0, recipe.local() - leastLocal);
-        int external = Math.min(recipe.external(), most);
+        int max = Math.max(0, recipe.local() - leastLocal);
+        int external = Math.min(recipe.external(), max);
         int direction = 1;
         for (int first = 0; first + CYCLE <= rounds.size() / window; first += CYCLE) {
-            int change = tried(external, direction, most) - external;
+            int change = tried(external, direction, max) - external;
             boolean helped = 2 * growth(rounds, first + 1) > growth(rounds, first) + growth(rounds, first + 2);
             direction = helped ? change : -change;
             external += helped ? change : 0;
         }
-        int now = rounds.size() / window % CYCLE == 1 ? tried(external, direction, most) : external;
+        int now = rounds.size() / window % CYCLE == 1 ? tried(external, direction, max) : external;
         return new Shares(recipe.local() - now, now);
     }
 
     /** Returns the number of external groups to try: one step in {@code direction}, reversed at a limit. */
-    private static int tried(int external, int direction, int most) {
+    private static int tried(int external, int direction, int max) {
         int next = external + direction;
-        return next < 0 || next > most ? Math.max(0, Math.min(most, external - direction)) : next;
+        return next < 0 || next > max ? Math.max(0, Math.min(max, external - direction)) : next;
     }
 
     private double growth(List<Round> rounds, int number) {

@@ -64,21 +64,21 @@ public record ExchangeWorker(
         while (examined < offers.size() && !hasEnough(scored)) {
             GroupId id = new GroupId(first.step(), first.node(), first.ordinal() + examined);
             try {
-                scored.add(judged(arriving.group(prompts, id, offers.get(examined))));
+                scored.add(scoreGroup(arriving.group(prompts, id, offers.get(examined))));
             } catch (RejectedException e) {
                 rejected.put(examined, e.reason());
             }
             examined++;
         }
         List<ScoredGroup> taken = taken(scored);
-        return new Examined(taken, places(taken), examined, rejected);
+        return new Examined(taken, indices(taken), examined, rejected);
     }
 
     /**
      * Scores a group. A reward that fails on a peer's text rejects the group rather than ending the run, however local
      * failures are handled.
      */
-    private ScoredGroup judged(Group group) throws RejectedException {
+    private ScoredGroup scoreGroup(Group group) throws RejectedException {
         try {
             return judge.score(group);
         } catch (RunException e) {
@@ -89,7 +89,7 @@ public record ExchangeWorker(
         }
     }
 
-    private List<Integer> places(List<ScoredGroup> taken) {
+    private List<Integer> indices(List<ScoredGroup> taken) {
         return taken.stream()
                 .map(group -> group.group().id().ordinal() - first.ordinal())
                 .toList();
@@ -104,7 +104,7 @@ public record ExchangeWorker(
                 .map(ScoredGroup::summary)
                 .filter(summary -> !summary.samples().isEmpty())
                 .toList();
-        List<GroupSummary> taken = draw.askPatiently("groups from peers", it -> it.taken(summaries, external));
+        List<GroupSummary> taken = draw.callWithoutTimeout("groups from peers", it -> it.taken(summaries, external));
         Set<GroupId> ids = new HashSet<>();
         taken.forEach(summary -> ids.add(summary.id()));
         draw.check(

@@ -139,9 +139,9 @@ public record Addition(
 
     private static String wrong(Problem problem, Seed seed) {
         String answer = problem.answer();
-        int place = (int) seed.at("place").below(answer.length());
-        long digit = (answer.charAt(place) - '0' + 1 + seed.at("digit").below(9)) % 10;
-        return answer.substring(0, place) + digit + answer.substring(place + 1);
+        int index = (int) seed.at("place").below(answer.length());
+        long digit = (answer.charAt(index) - '0' + 1 + seed.at("digit").below(9)) % 10;
+        return answer.substring(0, index) + digit + answer.substring(index + 1);
     }
 
     private Problem training(Seed seed) {
@@ -154,7 +154,7 @@ public record Addition(
     }
 
     private boolean isHeldOut(long pair) {
-        return shuffled().place(pair) < heldOut;
+        return shuffled().permute(pair) < heldOut;
     }
 
     private Permutation shuffled() {

@@ -10,7 +10,7 @@ import org.waggle.common.data.Seed;
  */
 public record Epochs(long size, Seed key) {
     /** Returns the problem number, from 0 to {@code size} - 1, at a zero-based index that counts across epochs. */
-    public long place(long index) {
-        return new Permutation(size, key.at(index / size)).place(index % size);
+    public long problemAt(long index) {
+        return new Permutation(size, key.at(index / size)).permute(index % size);
     }
 }

@@ -40,11 +40,11 @@ public final class Labels {
      * @throws org.waggle.common.failure.InvalidValueException if a label is missing, malformed or out of range
      */
     public static double[] parse(String text) {
-        String said = text.strip().toLowerCase(Locale.ROOT);
-        if (!said.startsWith("[")) {
-            return new double[] {label(said, text)};
+        String value = text.strip().toLowerCase(Locale.ROOT);
+        if (!value.startsWith("[")) {
+            return new double[] {label(value, text)};
         }
-        JsonNode list = list(said, text);
+        JsonNode list = list(value, text);
         Check.that(!list.isEmpty(), "label", text, "must have one for each step");
         double[] labels = new double[list.size()];
         for (int step = 0; step < labels.length; step++) {
@@ -64,24 +64,24 @@ public final class Labels {
         return margin;
     }
 
-    private static JsonNode list(String said, String text) {
+    private static JsonNode list(String value, String text) {
         try {
-            return JSON.readTree(said);
+            return JSON.readTree(value);
         } catch (JsonProcessingException e) {
             Check.that(false, "label", text, "must be a JSON list");
             throw new IllegalStateException(e);
         }
     }
 
-    private static double label(String said, String text) {
-        double value = value(said);
+    private static double label(String content, String text) {
+        double value = value(content);
         Check.that(value >= 0 && value <= 1, "label", text, "must be true, false or numbers in [0, 1]");
         return value;
     }
 
-    private static double number(String said) {
+    private static double number(String text) {
         try {
-            return Double.parseDouble(said);
+            return Double.parseDouble(text);
         } catch (NumberFormatException e) {
             return Double.NaN;
         }

@@ -32,7 +32,7 @@ public final class Permutation {
     }
 
     /** Returns the image of an index; both are in [0, size). */
-    public BigInteger place(BigInteger index) {
+    public BigInteger permute(BigInteger index) {
         BigInteger value = index;
         do {
             value = encrypt(value);
@@ -48,8 +48,8 @@ public final class Permutation {
         return value;
     }
 
-    long place(long index) {
-        return place(BigInteger.valueOf(index)).longValueExact();
+    long permute(long index) {
+        return permute(BigInteger.valueOf(index)).longValueExact();
     }
 
     long index(long place) {

@@ -11,20 +11,20 @@ import org.waggle.common.failure.Check;
  * @param text the template; text in braces that is not a known placeholder is left unchanged
  */
 public record PromptTemplate(String text) {
-    private static final Pattern PLACE = Pattern.compile("\\{([^{}]*)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
 
     /** Checks that the prompt contains every placeholder. */
     public static void check(String prompt, String... places) {
-        for (String place : places) {
-            Check.that(prompt.contains("{" + place + "}"), "prompt", prompt, "must contain {" + place + "}");
+        for (String location : places) {
+            Check.that(prompt.contains("{" + location + "}"), "prompt", prompt, "must contain {" + location + "}");
         }
     }
 
     /** Returns the text with its placeholders replaced. Braces inside a value are not expanded. */
     public String filled(Map<String, ?> values) {
-        return PLACE.matcher(text).replaceAll(place -> {
-            Object value = values.get(place.group(1));
-            return Matcher.quoteReplacement(value == null ? place.group() : value.toString());
+        return PLACEHOLDER.matcher(text).replaceAll(placeholder -> {
+            Object value = values.get(placeholder.group(1));
+            return Matcher.quoteReplacement(value == null ? placeholder.group() : value.toString());
         });
     }
 }

@@ -180,7 +180,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     /** Checks that the settings common to all row tasks are consistent. */
     static void check(Map<String, String> columns, Map<String, String> extract, int maxTokens) {
         Check.that(
-                columns.containsKey(PROMPT) != columns.containsKey(MESSAGES) || hasSharedBeginnings(columns),
+                columns.containsKey(PROMPT) != columns.containsKey(MESSAGES) || hasImplicitPrompt(columns),
                 "columns",
                 columns.keySet(),
                 "must have one of prompt and messages");
@@ -248,7 +248,7 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
                                 || Set.of(COMPLETION, ANSWER, CHOSEN, LABEL).contains(role));
     }
 
-    private static boolean hasSharedBeginnings(Map<String, String> columns) {
+    private static boolean hasImplicitPrompt(Map<String, String> columns) {
         return !columns.containsKey(PROMPT)
                 && !columns.containsKey(MESSAGES)
                 && columns.containsKey(CHOSEN)
@@ -256,8 +256,8 @@ public sealed interface RowTask extends Task permits Dataset, Query, Table {
     }
 
     /** Returns whether the prompt is implicit: there is no prompt column, so it is the common prefix of each pair. */
-    default boolean hasSharedBeginnings() {
-        return hasSharedBeginnings(columns());
+    default boolean hasImplicitPrompt() {
+        return hasImplicitPrompt(columns());
     }
 
     private static void checkExtract(Map<String, String> columns, String name, String pattern) {

@@ -107,8 +107,8 @@ final class AmbiguousRepetition {
     /** Closes a group, and returns whether it is both repeated and ambiguous. */
     private boolean closes(int i) {
         Group group = groups.pop();
-        boolean isRepeated = isQuantifier(i + 1) && most(at(i + 1)) > FEW;
-        boolean varies = isQuantifier(i + 1) && least(at(i + 1)) < most(at(i + 1));
+        boolean isRepeated = isQuantifier(i + 1) && maxCount(at(i + 1)) > FEW;
+        boolean varies = isQuantifier(i + 1) && least(at(i + 1)) < maxCount(at(i + 1));
         Group outer = groups.element();
         outer.quantifies |= group.quantifies || varies;
         outer.chooses |= group.matchesInSeveralWays() || varies;
@@ -117,11 +117,11 @@ final class AmbiguousRepetition {
 
     private void quantified(int i) {
         String quantifier = at(i);
-        if (least(quantifier) == most(quantifier)) {
+        if (least(quantifier) == maxCount(quantifier)) {
             return;
         }
         int next = isQuantifier(i + 1) ? i + 2 : i + 1;
-        boolean isDecided = most(quantifier) == 1
+        boolean isDecided = maxCount(quantifier) == 1
                 && LITERAL.matcher(at(i - 1)).matches()
                 && LITERAL.matcher(at(next)).matches()
                 && !at(i - 1).equalsIgnoreCase(at(next));
@@ -142,7 +142,7 @@ final class AmbiguousRepetition {
         return count.matches() ? number(count.group(1), 0) : quantifier.equals("+") ? 1 : 0;
     }
 
-    private static double most(String quantifier) {
+    private static double maxCount(String quantifier) {
         Matcher count = COUNT.matcher(quantifier);
         if (!count.matches()) {
             return quantifier.equals("?") ? 1 : Double.POSITIVE_INFINITY;

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
  */
 record BoundaryTokens(int[] before, int[] after) {
     private static final Set<String> CLASSES = Set.of("LlamaTokenizer", "LlamaTokenizerFast");
-    private static final String BEGINNING = "add_bos_token";
-    private static final String END = "add_eos_token";
+    private static final String ADD_BOS = "add_bos_token";
+    private static final String ADD_EOS = "add_eos_token";
 
     /**
      * Reads the override from a config; empty if {@code tokenizer.json} decides.
@@ -27,12 +27,12 @@ record BoundaryTokens(int[] before, int[] after) {
      */
     static Optional<BoundaryTokens> of(JsonNode config, Function<String, OptionalInt> ids) {
         if (!isLlama(config)
-                || !(config.path(BEGINNING).isBoolean() || config.path(END).isBoolean())) {
+                || !(config.path(ADD_BOS).isBoolean() || config.path(ADD_EOS).isBoolean())) {
             return Optional.empty();
         }
         return Optional.of(new BoundaryTokens(
-                config.path(BEGINNING).asBoolean(true) ? one(ids.apply("bos_token")) : new int[0],
-                config.path(END).asBoolean(false) ? one(ids.apply("eos_token")) : new int[0]));
+                config.path(ADD_BOS).asBoolean(true) ? one(ids.apply("bos_token")) : new int[0],
+                config.path(ADD_EOS).asBoolean(false) ? one(ids.apply("eos_token")) : new int[0]));
     }
 
     /** Whether a configuration names one of Llama's tokenizer classes. */

@@ -40,7 +40,7 @@ public record DeclaredTokens(
     private static final List<String> STANDARD =
             List.of("bos_token", "eos_token", "unk_token", "sep_token", "pad_token", "cls_token", "mask_token");
 
-    private static final List<String> FURTHER = List.of("extra_special_tokens", "additional_special_tokens");
+    private static final List<String> EXTRA_KEYS = List.of("extra_special_tokens", "additional_special_tokens");
 
     /** Reads the declarations from a model's file contents, keyed by file name. */
     public static DeclaredTokens of(Map<String, String> files) {
@@ -101,7 +101,7 @@ public record DeclaredTokens(
                 content(field.getValue()).ifPresent(text -> named.put(field.getKey(), text));
             }
         });
-        config.path(FURTHER.get(0))
+        config.path(EXTRA_KEYS.get(0))
                 .properties()
                 .forEach(field -> content(field.getValue()).ifPresent(text -> named.put(field.getKey(), text)));
         return named;
@@ -115,7 +115,7 @@ public record DeclaredTokens(
                 tokens.add(field.getValue());
             }
         });
-        FURTHER.forEach(key -> config.path(key).forEach(tokens::add));
+        EXTRA_KEYS.forEach(key -> config.path(key).forEach(tokens::add));
         Map<String, ObjectNode> special = new LinkedHashMap<>();
         tokens.forEach(token -> content(token)
                 .ifPresent(

@@ -8,10 +8,10 @@ import org.waggle.common.failure.RunException;
 /** Rejects a {@code tokenizer.json} that would crash the native library or exhaust memory, before it is loaded. */
 final class TokenizerJsonCheck {
     /** Maximum regex nesting: far above real tokenizers, and far below a stack overflow that kills the process. */
-    private static final int DEEPEST = 200;
+    private static final int MAX_DEPTH = 200;
 
     /** Maximum number of characters that all normalizers together may expand one into; NFKC needs up to 18. */
-    private static final long MOST_GROWTH = 64;
+    private static final long MAX_GROWTH = 64;
 
     private TokenizerJsonCheck() {}
 
@@ -24,10 +24,10 @@ final class TokenizerJsonCheck {
     static void check(JsonNode rules) {
         for (String pattern : rules.findValuesAsText("Regex")) {
             int depth = depth(pattern);
-            if (depth > DEEPEST) {
+            if (depth > MAX_DEPTH) {
                 throw RunException.input(
                         "Invalid %s: a regular expression nests brackets %d deep (must be <= %d)",
-                        Tokenizer.RULES_FILE, depth, DEEPEST);
+                        Tokenizer.RULES_FILE, depth, MAX_DEPTH);
             }
             if (AmbiguousRepetition.isIn(pattern)) {
                 throw RunException.input(
@@ -52,10 +52,10 @@ final class TokenizerJsonCheck {
                 growth = Math.min(Integer.MAX_VALUE, growth * Math.max(1, replacement(normalizer)));
             }
         }
-        if (growth > MOST_GROWTH) {
+        if (growth > MAX_GROWTH) {
             throw RunException.input(
                     "Invalid %s: its normalizers may expand one character to %d (must be <= %d)",
-                    Tokenizer.RULES_FILE, growth, MOST_GROWTH);
+                    Tokenizer.RULES_FILE, growth, MAX_GROWTH);
         }
     }
 
@@ -78,15 +78,15 @@ final class TokenizerJsonCheck {
     /** Returns the maximum bracket nesting depth. Literal brackets count too, unless escaped. */
     private static int depth(String pattern) {
         int open = 0;
-        int most = 0;
+        int max = 0;
         for (int i = 0; i < pattern.length(); i++) {
             switch (pattern.charAt(i)) {
                 case '\\' -> i++;
-                case '(', '[' -> most = Math.max(most, ++open);
+                case '(', '[' -> max = Math.max(max, ++open);
                 case ')', ']' -> open = Math.max(0, open - 1);
                 default -> {}
             }
         }
-        return most;
+        return max;
     }
 }

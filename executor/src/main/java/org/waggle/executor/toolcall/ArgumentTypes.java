@@ -116,11 +116,11 @@ public record ArgumentTypes(JsonNode tools) {
 
     private static Optional<JsonNode> as(String type, String text) {
         return switch (type) {
-            case "integer" -> integer(text).or(() -> number(text).flatMap(ArgumentTypes::whole));
+            case "integer" -> integer(text).or(() -> number(text).flatMap(ArgumentTypes::exactInteger));
             case "number" ->
                 number(text)
                         .map(value ->
-                                whole(value).filter(any -> !text.contains(".")).orElse(DoubleNode.valueOf(value)));
+                                exactInteger(value).filter(any -> !text.contains(".")).orElse(DoubleNode.valueOf(value)));
             case "boolean" ->
                 Optional.of(List.of("false", "0", "true", "1").indexOf(text.toLowerCase(Locale.ROOT)))
                         .filter(index -> index >= 0)
@@ -140,7 +140,7 @@ public record ArgumentTypes(JsonNode tools) {
         return numeral(text, FLOAT).map(Double::valueOf).filter(Double::isFinite);
     }
 
-    private static Optional<JsonNode> whole(double value) {
+    private static Optional<JsonNode> exactInteger(double value) {
         return value == Math.rint(value)
                 ? Optional.of(BigIntegerNode.valueOf(new BigDecimal(value).toBigInteger()))
                 : Optional.empty();

@@ -174,13 +174,13 @@ class ChatRowsTest {
     void aPairKeepsItsToolCallsAndTheTemplatesTailIfItsRowDoes() {
         Map<String, String> extra =
                 new TreeMap<>(Map.of(ReservedExtra.CHOSEN, CALL, ReservedExtra.REJECTED, CALL.replace(":1", ":0")));
-        CompletionEncoder replies = new CompletionEncoder(prompts(TOOLS));
+        CompletionEncoder encoder = new CompletionEncoder(prompts(TOOLS));
 
-        assertThat(replies.pair(problem(TURN, extra), new Preference("", "")))
+        assertThat(encoder.pair(problem(TURN, extra), new Preference("", "")))
                 .map(ChatRowsTest::trained)
                 .containsExactly("lamp{'on': 1}$", "lamp{'on': 0}$");
         extra.put(ReservedExtra.TEMPLATE_TAIL, "true");
-        assertThat(replies.pair(problem(TURN, extra), new Preference("", "")))
+        assertThat(encoder.pair(problem(TURN, extra), new Preference("", "")))
                 .map(ChatRowsTest::trained)
                 .containsExactly("lamp{'on': 1}$\n", "lamp{'on': 0}$\n");
     }

@@ -78,7 +78,7 @@ class CompletionEncoderTest {
 
     @Test
     void aReplyAloneCountsByItself() {
-        TrainingSequence sequence = replies(TURNS).reply(TWO_TURNS, "i.");
+        TrainingSequence sequence = replies(TURNS).completion(TWO_TURNS, "i.");
 
         assertThat(text(sequence.promptTokens())).isEqualTo("[u]hi$;[a]ho$;[u]o?$;[a]");
         assertThat(trained(sequence)).isEqualTo("i.$");
@@ -86,10 +86,10 @@ class CompletionEncoderTest {
 
     @Test
     void thePromptIsWhatTheModelIsGivenWhenItGenerates() {
-        CompletionEncoder replies = replies(TURNS);
+        CompletionEncoder encoder = replies(TURNS);
 
-        assertThat(replies.reply(TWO_TURNS, "i.").promptTokens())
-                .isEqualTo(replies.prompts().tokens(TWO_TURNS));
+        assertThat(encoder.completion(TWO_TURNS, "i.").promptTokens())
+                .isEqualTo(encoder.prompts().tokens(TWO_TURNS));
     }
 
     @Test
@@ -209,7 +209,7 @@ class CompletionEncoderTest {
 
         String forgetful = TURNS.replace("{{ m.content }}", "{{ m.content.split('.')[-1] }}")
                 + "{% if add_generation_prompt %}x{% endif %}";
-        assertThatThrownBy(() -> replies(forgetful).reply(TWO_TURNS, "a.i"))
+        assertThatThrownBy(() -> replies(forgetful).completion(TWO_TURNS, "a.i"))
                 .hasMessage("Cannot locate the last assistant turn of a conversation: the model's chat template"
                         + " omits part of it, such as its reasoning (use a template that keeps it)");
     }
@@ -231,13 +231,13 @@ class CompletionEncoderTest {
     @Test
     void aPlainPromptIsFollowedByTheReplyAndItsEnd() {
         Problem plain = new Problem("id", "hi?", "", Map.of());
-        CompletionEncoder replies =
+        CompletionEncoder encoder =
                 new CompletionEncoder(new Prompts(TOKENIZER, Optional.empty(), new PromptRecipe.Plain()));
 
-        TrainingSequence sequence = replies.conversation(plain, "ho.");
+        TrainingSequence sequence = encoder.conversation(plain, "ho.");
 
         assertThat(text(sequence.promptTokens())).isEqualTo("hi?");
         assertThat(trained(sequence)).isEqualTo("ho.$");
-        assertThat(text(replies.reply(plain, "ho.").tokens())).isEqualTo("ho.$");
+        assertThat(text(encoder.completion(plain, "ho.").tokens())).isEqualTo("ho.$");
     }
 }

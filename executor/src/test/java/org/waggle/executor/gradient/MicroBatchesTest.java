@@ -40,7 +40,7 @@ class MicroBatchesTest {
     /** Ordinals of the items of each micro-batch. */
     private static List<List<Integer>> cut(int tokens, TrainingItem... items) {
         return new MicroBatches(tokens, SequenceCost::causal)
-                .cut(List.of(items)).stream()
+                .split(List.of(items)).stream()
                         .map(batch -> batch.stream()
                                 .map(item -> item.group().ordinal())
                                 .toList())
@@ -85,7 +85,7 @@ class MicroBatchesTest {
         MicroBatches padded =
                 new MicroBatches(20, sequence -> new SequenceCost(2, sequence.tokens().length, new RowPadding(1, 0)));
         // The prompt and two rows of 9 fill the first micro-batch.
-        assertThat(padded.cut(List.of(items))).map(List::size).containsExactly(2, 2);
+        assertThat(padded.split(List.of(items))).map(List::size).containsExactly(2, 2);
         assertThat(cut(20, items)).hasSize(1);
     }
 
@@ -104,7 +104,7 @@ class MicroBatchesTest {
                     .toList();
             long planned = shape.gpuMemory(Precision.BFLOAT16).microBatchTokens(limit, 2, 102);
             List<List<TrainingItem>> cut =
-                    new MicroBatches(limit, sequence -> SequenceCost.of(sequence, shape, gpu)).cut(items);
+                    new MicroBatches(limit, sequence -> SequenceCost.of(sequence, shape, gpu)).split(items);
             assertThat(cut.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(items);
             for (List<TrainingItem> micro : cut) {
                 TokenBatch batch = new MicroBatch(micro, 1).tokens();

@@ -19,7 +19,7 @@ class GuardedTest {
         return new Guarded<>("composer Sum of phase rl", new Component() {}, seconds);
     }
 
-    private static <R> R ask(Guarded.Question<Component, R> question) {
+    private static <R> R ask(Guarded.Invocation<Component, R> question) {
         return GUARDED.ask("group 3", question);
     }
 
@@ -33,7 +33,7 @@ class GuardedTest {
     @Test
     void anAnswerGoesThrough() {
         int answer = ask(it -> 7);
-        int patient = GUARDED.askPatiently("group 3", it -> 8);
+        int patient = GUARDED.callWithoutTimeout("group 3", it -> 8);
         assertThat(List.of(answer, patient)).containsExactly(7, 8);
     }
 
@@ -42,7 +42,7 @@ class GuardedTest {
         String message =
                 "Cannot continue: composer Sum of phase rl threw java.lang.IllegalStateException: no (group 3)";
         assertBlamed(() -> ask(GuardedTest::thrown), message);
-        assertBlamed(() -> GUARDED.askPatiently("group 3", GuardedTest::thrown), message);
+        assertBlamed(() -> GUARDED.callWithoutTimeout("group 3", GuardedTest::thrown), message);
     }
 
     @Test
@@ -89,7 +89,7 @@ class GuardedTest {
         CountDownLatch never = new CountDownLatch(1);
         // Together the calls exceed the limit, while each is far below it.
         List<Boolean> answers = withTimeout(3)
-                .askEach(Collections.nCopies(32, 1), thing -> "problem " + thing, (it, thing) -> awaited(never, 100));
+                .callEach(Collections.nCopies(32, 1), thing -> "problem " + thing, (it, thing) -> awaited(never, 100));
         assertThat(answers).hasSize(32).containsOnly(false);
     }
 
@@ -98,7 +98,7 @@ class GuardedTest {
         CountDownLatch never = new CountDownLatch(1);
         assertBlamed(
                 () -> withTimeout(1)
-                        .askEach(
+                        .callEach(
                                 List.of(1, 2, 3),
                                 thing -> "problem " + thing,
                                 (it, thing) -> thing == 2 && awaited(never, Integer.MAX_VALUE)),

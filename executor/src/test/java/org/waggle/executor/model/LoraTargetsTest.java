@@ -84,10 +84,10 @@ class LoraTargetsTest {
 
     @Test
     void aTargetMustSelectAModule() {
-        assertThat(of("gpt2").objection("targets", List.of("c_attn", "mlp.c_proj")))
+        assertThat(of("gpt2").findError("targets", List.of("c_attn", "mlp.c_proj")))
                 .isEmpty();
         for (String target : List.of("q_proj", "proj", "wte", "lm_head")) {
-            assertThat(of("gpt2").objection("targets", List.of("c_attn", target)))
+            assertThat(of("gpt2").findError("targets", List.of("c_attn", target)))
                     .contains("Invalid targets: %s (must be among [c_attn, c_fc, c_proj])".formatted(target));
         }
     }

@@ -21,11 +21,11 @@ class TokenizerCacheTest {
     void theLeastUsedFallOutAndStillServeWhoeverHoldsThem() {
         Prompts first = prompts(0);
         Prompts used = prompts(1);
-        for (int model = 2; model < 3 * TokenizerCache.MOST; model++) {
+        for (int model = 2; model < 3 * TokenizerCache.MAX_SIZE; model++) {
             prompts(model);
             assertThat(prompts(1).tokenizer()).isSameAs(used.tokenizer());
         }
-        assertThat(TokenizerCache.kept()).isEqualTo(TokenizerCache.MOST);
+        assertThat(TokenizerCache.kept()).isEqualTo(TokenizerCache.MAX_SIZE);
         assertThat(prompts(0).tokenizer()).isNotSameAs(first.tokenizer());
         assertThat(first.tokenizer().encode("bee")).hasSize(3);
     }

@@ -54,7 +54,7 @@ class ScoringQueueTest {
         return ScoringQueue.score(
                 groups(groups),
                 group -> channels(rewards),
-                judged -> judged.channels().values().stream()
+                channelScores -> channelScores.channels().values().stream()
                         .map(scores -> scores.values()[0])
                         .toList());
     }

@@ -45,8 +45,8 @@ class DatasetTest {
 
     @Test
     void aPairNeedsNoColumnForTheQuestionThatBothBeginWith() {
-        assertThat(dataset("chosen", "rejected").hasSharedBeginnings()).isTrue();
-        assertThat(dataset("prompt", "chosen", "rejected").hasSharedBeginnings())
+        assertThat(dataset("chosen", "rejected").hasImplicitPrompt()).isTrue();
+        assertThat(dataset("prompt", "chosen", "rejected").hasImplicitPrompt())
                 .isFalse();
         assertThatThrownBy(() -> dataset("chosen"))
                 .hasMessage("Invalid columns: [chosen] (must have one of prompt and messages)");

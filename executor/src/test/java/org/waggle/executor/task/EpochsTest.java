@@ -11,7 +11,7 @@ class EpochsTest {
     private static List<Long> epoch(long seed, long number) {
         Epochs epochs = new Epochs(20, new Seed(seed));
         return LongStream.range(20 * number, 20 * number + 20)
-                .mapToObj(epochs::place)
+                .mapToObj(epochs::problemAt)
                 .toList();
     }
 

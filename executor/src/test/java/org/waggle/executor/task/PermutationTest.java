@@ -14,7 +14,7 @@ class PermutationTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 16, 17, 1000, 4097})
     void everyPlaceIsTakenOnce(long size) {
         Permutation permutation = new Permutation(size, new Seed(7));
-        assertThat(LongStream.range(0, size).map(permutation::place).sorted().toArray())
+        assertThat(LongStream.range(0, size).map(permutation::permute).sorted().toArray())
                 .isEqualTo(LongStream.range(0, size).toArray());
     }
 
@@ -27,8 +27,8 @@ class PermutationTest {
             BigInteger index = BigInteger.valueOf(i)
                     .multiply(BigInteger.valueOf(982_451_653))
                     .mod(size);
-            assertThat(permutation.place(index)).isBetween(BigInteger.ZERO, size.subtract(BigInteger.ONE));
-            assertThat(permutation.index(permutation.place(index))).isEqualTo(index);
+            assertThat(permutation.permute(index)).isBetween(BigInteger.ZERO, size.subtract(BigInteger.ONE));
+            assertThat(permutation.index(permutation.permute(index))).isEqualTo(index);
         }
     }
 
@@ -37,7 +37,7 @@ class PermutationTest {
         Permutation one = new Permutation(1000, new Seed(1));
         Permutation two = new Permutation(1000, new Seed(2));
         assertThat(LongStream.range(0, 1000)
-                        .filter(i -> one.place(i) == two.place(i))
+                        .filter(i -> one.permute(i) == two.permute(i))
                         .count())
                 .as("about one of a thousand places agrees by chance")
                 .isLessThan(8);
@@ -47,7 +47,7 @@ class PermutationTest {
     void firstPlacesAreSpreadOverTheWholeRange() {
         Permutation permutation = new Permutation(1_000_000, new Seed(5));
         double mean =
-                LongStream.range(0, 10_000).map(permutation::place).average().orElseThrow();
+                LongStream.range(0, 10_000).map(permutation::permute).average().orElseThrow();
         // The mean of 10,000 uniform draws has a standard deviation of 1e6 / √12 / 100 = 2,887.
         assertThat(mean).isBetween(488_000.0, 512_000.0);
     }

@@ -37,55 +37,55 @@ public final class Faults {
         /** As {@link #PAUSE}, until somebody {@linkplain Faults#release releases} it. */
         WAIT;
 
-        Path file(Path folder, String place) {
-            return folder.resolve(place + "." + name());
+        Path file(Path folder, String location) {
+            return folder.resolve(location + "." + name());
         }
     }
 
     /** Plants a failure. */
-    public static void plant(Path folder, String place, Kind kind) throws IOException {
+    public static void plant(Path folder, String location, Kind kind) throws IOException {
         Files.createDirectories(folder);
-        Files.createFile(kind.file(folder, place));
+        Files.createFile(kind.file(folder, location));
     }
 
     /** Returns the file that appears when an injected pause is reached. */
-    public static Path paused(Path folder, String place) {
-        return folder.resolve(place + ".paused");
+    public static Path paused(Path folder, String location) {
+        return folder.resolve(location + ".paused");
     }
 
     /** Unblocks the call that waits at an injection point. */
-    public static void release(Path folder, String place) throws IOException {
-        Files.createFile(released(folder, place));
+    public static void release(Path folder, String location) throws IOException {
+        Files.createFile(released(folder, location));
     }
 
-    private static Path released(Path folder, String place) {
-        return folder.resolve(place + ".released");
+    private static Path released(Path folder, String location) {
+        return folder.resolve(location + ".released");
     }
 
-    static void strike(String place) {
+    static void strike(String location) {
         String folder = System.getProperty(FOLDER);
         if (folder != null) {
             for (Kind kind : Kind.values()) {
-                strike(Path.of(folder), place, kind);
+                strike(Path.of(folder), location, kind);
             }
         }
     }
 
-    private static void strike(Path folder, String place, Kind kind) {
+    private static void strike(Path folder, String location, Kind kind) {
         try {
-            if (!Files.deleteIfExists(kind.file(folder, place))) {
+            if (!Files.deleteIfExists(kind.file(folder, location))) {
                 return;
             }
             switch (kind) {
-                case THROW -> throw new IllegalStateException("planted at " + place);
+                case THROW -> throw new IllegalStateException("planted at " + location);
                 case HALT -> Runtime.getRuntime().halt(1);
                 case DROP_STATE -> dropState();
                 case ALWAYS_DROP_STATE -> {
                     dropState();
-                    plant(folder, place, kind);
+                    plant(folder, location, kind);
                 }
-                case PAUSE -> pause(paused(folder, place));
-                case WAIT -> await(folder, place);
+                case PAUSE -> pause(paused(folder, location));
+                case WAIT -> await(folder, location);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -101,9 +101,9 @@ public final class Faults {
                         .forEach(rdd -> SparkEnv.get().blockManager().master().removeRdd(rdd.id(), true));
     }
 
-    private static void await(Path folder, String place) throws IOException, InterruptedException {
-        Files.createFile(paused(folder, place));
-        while (!Files.exists(released(folder, place))) {
+    private static void await(Path folder, String location) throws IOException, InterruptedException {
+        Files.createFile(paused(folder, location));
+        while (!Files.exists(released(folder, location))) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }

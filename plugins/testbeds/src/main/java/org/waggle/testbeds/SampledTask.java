@@ -27,7 +27,7 @@ public interface SampledTask extends Task {
     double demonstrationNoise();
 
     /** Samples a problem from a split. */
-    Problem drawn(Seed seed, Split split);
+    Problem sample(Seed seed, Split split);
 
     /** Validates the settings common to these tasks. */
     static void check(long heldOut, double heldOutShare, double demonstrationNoise) {
@@ -80,17 +80,17 @@ public interface SampledTask extends Task {
         Seed own = split == Split.TRAIN
                 ? seed.at(draws())
                 : new Seed(0).at(draws()).at("held-out");
-        return drawn(own.at(index), split);
+        return sample(own.at(index), split);
     }
 
     /** Returns a problem's SFT completion before label noise; by default its ground truth. */
-    default String reply(Problem problem, Seed seed) {
+    default String completion(Problem problem, Seed seed) {
         return problem.answer();
     }
 
     @Override
     default String demonstration(Problem problem, Seed seed) {
         boolean isWrong = seed.at("noise").uniform() < demonstrationNoise();
-        return reply(isWrong ? drawn(seed.at("other"), Split.TRAIN) : problem, seed.at("reply"));
+        return completion(isWrong ? sample(seed.at("other"), Split.TRAIN) : problem, seed.at("reply"));
     }
 }

@@ -60,15 +60,15 @@ public record Typos(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
+    public Problem sample(Seed seed, Split split) {
         String word = question(seed, split, draw -> Optional.of(word(draw)));
         return new Problem(word, new PromptTemplate(prompt).filled(Map.of("word", word)), word, Map.of());
     }
 
     private String word(Seed seed) {
         StringBuilder word = new StringBuilder();
-        for (int place = 0; place < length; place++) {
-            word.append(letters.charAt((int) seed.at(place).below(letters.length())));
+        for (int index = 0; index < length; index++) {
+            word.append(letters.charAt((int) seed.at(index).below(letters.length())));
         }
         return word.toString();
     }
@@ -76,10 +76,10 @@ public record Typos(
     @Override
     public String demonstration(Problem problem, Seed seed) {
         char[] typed = problem.answer().toCharArray();
-        for (int place = 0; place < typed.length; place++) {
-            int letter = letters.indexOf(typed[place]);
-            if (seed.at(place).uniform() < demonstrationNoise * Math.pow(letter / (letters.length() - 1.0), 3)) {
-                typed[place] = letters.charAt((letter + 1) % letters.length());
+        for (int index = 0; index < typed.length; index++) {
+            int letter = letters.indexOf(typed[index]);
+            if (seed.at(index).uniform() < demonstrationNoise * Math.pow(letter / (letters.length() - 1.0), 3)) {
+                typed[index] = letters.charAt((letter + 1) % letters.length());
             }
         }
         return new String(typed);

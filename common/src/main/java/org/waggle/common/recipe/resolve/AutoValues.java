@@ -22,11 +22,11 @@ import org.waggle.common.spi.Task;
  * @param recipe the partly resolved YAML tree
  * @param schema the known components
  * @param records parses resolved subtrees
- * @param around information about the cluster, models and data
+ * @param context information about the cluster, models and data
  */
-record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, ResolutionContext around) {
-    private static final int CORES_OF_A_LANE = 8;
-    private static final long PARAMETERS_OF_A_SHARD = 16_000_000;
+record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, ResolutionContext context) {
+    private static final int CORES_PER_LANE = 8;
+    private static final long PARAMETERS_PER_SHARD = 16_000_000;
     private static final double HELD_OUT_SHARE = 0.05;
 
     /** Returns the key's resolved value, or empty if the user must set it. */
@@ -37,13 +37,13 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
             case REWARD -> only(channels(key)).map(name -> text(name, key));
             case WEIGHTS -> Optional.of(weights(key));
             case TRAINED_WEIGHTS -> trainedWeights().or(() -> Optional.of(weights(key)));
-            case FORMAT -> path(key).map(path -> plain(aroundData().format(path), key));
+            case FORMAT -> path(key).map(path -> plain(dataContext().format(path), key));
             case COLUMNS -> columns(key);
             case HELD_OUT -> Optional.of(heldOut(key));
             case PROMPTS -> path(key).map(path -> prompts(path, key));
             case LORA_TARGETS -> loraTargets(key, training.argument().orElse("all-linear"));
-            case LANES -> Optional.of(plain(cluster().executors() * lanesOfAnExecutor(), key));
-            case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesOfAnExecutor()), key));
+            case LANES -> Optional.of(plain(cluster().executors() * lanesPerExecutor(), key));
+            case THREADS -> Optional.of(plain(Math.max(1, cluster().cores() / lanesPerExecutor()), key));
             case SHARDS -> Optional.of(plain(shards(), key));
             case SLOTS -> Optional.of(plain(cluster().hasGpus() ? 256 : 64, key));
             case MICRO_BATCH -> Optional.of(plain(cluster().hasGpus() ? 8192 : 1024, key));
@@ -91,11 +91,11 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     private Optional<YamlNode> loraTargets(Undecided key, String selection) {
         return at(key.path().replaceFirst("adapter\\.targets$", "path"))
-                .map(around::checkpoint)
+                .map(context::checkpoint)
                 .map(model -> model.loraTargets().apply(selection))
                 .map(names ->
                         names.stream().<YamlNode>map(name -> text(name, key)).toList())
-                .map(names -> new YamlNode.Items(new ArrayList<>(names), place(key)));
+                .map(names -> new YamlNode.Items(new ArrayList<>(names), location(key)));
     }
 
     private YamlNode weights(Undecided key) {
@@ -105,7 +105,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         }
         Map<String, YamlNode> weights = new LinkedHashMap<>();
         channels(key).forEach(name -> weights.put(name, plain(1, key)));
-        return new YamlNode.Mapping(weights, place(key));
+        return new YamlNode.Mapping(weights, location(key));
     }
 
     private Optional<YamlNode> trainedWeights() {
@@ -120,28 +120,28 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     /** Infers the column mapping of files, a table or a rollout query; empty if no source is set. */
     private Optional<YamlNode> columns(Undecided key) {
-        Optional<Map<String, String>> found = path(key).map(path -> aroundData().columns(path, said("format", key)));
+        Optional<Map<String, String>> found = path(key).map(path -> dataContext().columns(path, siblingValue("format", key)));
         if (found.isEmpty() && key.record().values().containsKey("sql")) {
-            found = Optional.of(columnsOfRows(said("sql", key), key));
+            found = Optional.of(columnsOfRows(siblingValue("sql", key), key));
         }
         return found.map(roles -> {
             Map<String, YamlNode> columns = new LinkedHashMap<>();
             roles.forEach((role, column) -> columns.put(role, text(column, key)));
-            return new YamlNode.Mapping(columns, place(key));
+            return new YamlNode.Mapping(columns, location(key));
         });
     }
 
-    private ResolutionContext aroundData() {
-        return around.forModels(names("models").stream()
+    private ResolutionContext dataContext() {
+        return context.forModels(names("models").stream()
                 .flatMap(name -> at("models." + name + ".path").stream())
                 .toList());
     }
 
     private YamlNode heldOut(Undecided key) {
-        Optional<String> folder = path(key).filter(path -> around.hasHeldOutSplit(path, said("format", key)));
+        Optional<String> folder = path(key).filter(path -> context.hasHeldOutSplit(path, siblingValue("format", key)));
         if (folder.isEmpty()) {
             boolean isTiny = path(key).stream()
-                    .flatMapToLong(path -> around.rows(path, said("format", key)).stream())
+                    .flatMapToLong(path -> context.rows(path, siblingValue("format", key)).stream())
                     .anyMatch(rows -> rows * HELD_OUT_SHARE < 1);
             return plain(isTiny ? "0" : HELD_OUT_SHARE, key);
         }
@@ -152,23 +152,23 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     private Map<String, String> columnsOfRows(String sql, Undecided key) {
         if (!key.record().values().containsKey("name")) {
-            return around.columnsOfSamples(sql);
+            return context.columnsOfSamples(sql);
         }
-        boolean isNamed = said("name", key).isBlank() != sql.isBlank();
+        boolean isNamed = siblingValue("name", key).isBlank() != sql.isBlank();
         // Setting both or neither of name and sql is rejected later, when the record is read.
-        return isNamed ? aroundData().columnsOfTable(said("name", key), sql) : Map.of();
+        return isNamed ? dataContext().columnsOfTable(siblingValue("name", key), sql) : Map.of();
     }
 
-    private static String said(String other, Undecided key) {
-        return key.record().values().get(other) instanceof YamlNode.Scalar said ? said.text() : "";
+    private static String siblingValue(String other, Undecided key) {
+        return key.record().values().get(other) instanceof YamlNode.Scalar scalar ? scalar.text() : "";
     }
 
     private Cluster cluster() {
-        return around.cluster();
+        return context.cluster();
     }
 
-    private int lanesOfAnExecutor() {
-        return cluster().hasGpus() ? 1 : Math.max(1, cluster().cores() / CORES_OF_A_LANE);
+    private int lanesPerExecutor() {
+        return cluster().hasGpus() ? 1 : Math.max(1, cluster().cores() / CORES_PER_LANE);
     }
 
     private long shards() {
@@ -178,13 +178,13 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 .mapToLong(model -> isAdapted(model) ? parameters(model) / 100 : parameters(model))
                 .max()
                 .orElse(0);
-        return Math.max(1, (largest + PARAMETERS_OF_A_SHARD - 1) / PARAMETERS_OF_A_SHARD);
+        return Math.max(1, (largest + PARAMETERS_PER_SHARD - 1) / PARAMETERS_PER_SHARD);
     }
 
     /** Returns a model's parameter count, or 0 if it has no path. */
     long parameters(String model) {
         return at(model + ".path")
-                .map(path -> around.checkpoint(path).parameters())
+                .map(path -> context.checkpoint(path).parameters())
                 .orElse(0L);
     }
 
@@ -202,14 +202,14 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
     boolean isAdapted(String model) {
         return at(model + ".adapter.type").filter(type -> !type.equals("none")).isPresent()
                 || at(model + ".path")
-                        .filter(path -> around.checkpoint(path).isAdapter())
+                        .filter(path -> context.checkpoint(path).isAdapter())
                         .isPresent();
     }
 
     private YamlNode evaluators(Undecided key) {
         Map<String, YamlNode> evaluators = new LinkedHashMap<>();
         List<String> rewards = names("rewards");
-        Optional<String> usual = schema.usual(Evaluator.class);
+        Optional<String> usual = schema.defaultType(Evaluator.class);
         if (usual.isPresent() && isAnyHeldOut()) {
             for (String reward : rewards) {
                 YamlNode.Mapping evaluator = ShortForms.map("type", plain(usual.get(), key));
@@ -217,7 +217,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
                 evaluators.put(rewards.size() == 1 ? "held-out" : "held-out-" + reward, evaluator);
             }
         }
-        return new YamlNode.Mapping(evaluators, place(key));
+        return new YamlNode.Mapping(evaluators, location(key));
     }
 
     private boolean isAnyHeldOut() {
@@ -258,21 +258,21 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         boolean hasOwnTemplate = key.record().values().get("chat-template") instanceof YamlNode.Scalar template
                 && !template.missing()
                 && !template.text().isEmpty();
-        return around.guidance(model)
+        return context.guidance(model)
                 .flatMap(saved -> YamlPath.child(RecipeReader.parsed(model, StoredPrompts.write(saved)), "prompts"))
                 .orElseGet(() ->
-                        plain(hasOwnTemplate || around.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
+                        plain(hasOwnTemplate || context.checkpoint(model).hasChatTemplate() ? "chat" : "plain", key));
     }
 
     private static YamlNode.Scalar plain(Object value, Undecided key) {
-        return new YamlNode.Scalar(value.toString(), false, place(key));
+        return new YamlNode.Scalar(value.toString(), false, location(key));
     }
 
     private static YamlNode.Scalar text(String text, Undecided key) {
-        return new YamlNode.Scalar(text, true, place(key));
+        return new YamlNode.Scalar(text, true, location(key));
     }
 
-    private static String place(Undecided key) {
+    private static String location(Undecided key) {
         return "auto of " + key.path();
     }
 }

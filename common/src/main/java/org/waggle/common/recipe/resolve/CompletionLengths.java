@@ -40,7 +40,7 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         if ((Integer) ScalarReader.read(int.class, length, path) <= cap) {
             return length;
         }
-        recipe.around().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
+        recipe.context().decided(path, String.valueOf(cap), "half the model's context length, or its usual steps");
         return new YamlNode.Scalar(String.valueOf(cap), false, "auto of " + path);
     }
 
@@ -55,7 +55,7 @@ record CompletionLengths(AutoValues recipe, Optional<YamlNode> requested) {
         String positions = model + ".max-positions";
         return recipe
                 .at(model + ".path")
-                .map(path -> recipe.around().checkpoint(path).defaultTokens())
+                .map(path -> recipe.context().checkpoint(path).defaultTokens())
                 .or(() ->
                         recipe.node(positions).map(node -> (Integer) ScalarReader.read(int.class, node, positions) / 2))
                 .stream()

@@ -92,30 +92,30 @@ final class DefaultKeys {
 
     private void keys(Class<?> record, YamlNode.Mapping mapping, String path) {
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
-            YamlNode said = key.in(mapping);
+            YamlNode explicit = key.in(mapping);
             Type type = key.component().getGenericType();
-            String place = RecordReader.below(path, key.name());
-            if (said != null && said.missing()) {
-                throw RecordReader.missing(place, said, key.doc());
+            String location = RecordReader.below(path, key.name());
+            if (explicit != null && explicit.missing()) {
+                throw RecordReader.missing(location, explicit, key.doc());
             }
             if (key.choice().isPresent()
-                    && (said == null
+                    && (explicit == null
                             ? key.isAutoIfOmitted()
-                            : isAuto(key.choice().get(), said))) {
-                undecided.add(new Undecided(key.choice().get(), type, mapping, key.name(), place));
+                            : isAuto(key.choice().get(), explicit))) {
+                undecided.add(new Undecided(key.choice().get(), type, mapping, key.name(), location));
                 continue;
             }
-            YamlNode value = said == null
-                    ? key.otherwise().orElse(null)
-                    : key.otherwise().map(rest -> over(type, said, rest)).orElse(said);
+            YamlNode value = explicit == null
+                    ? key.defaultValue().orElse(null)
+                    : key.defaultValue().map(rest -> over(type, explicit, rest)).orElse(explicit);
             if (value != null) {
-                mapping.values().put(key.name(), filled(type, value, place));
+                mapping.values().put(key.name(), filled(type, value, location));
             }
         }
     }
 
-    private static boolean isAuto(Choice choice, YamlNode said) {
-        return said instanceof YamlNode.Scalar word
+    private static boolean isAuto(Choice choice, YamlNode explicit) {
+        return explicit instanceof YamlNode.Scalar word
                 && (word.text().equals("auto")
                         || TrainingChoices.argument(choice, word).isPresent());
     }
@@ -150,7 +150,7 @@ final class DefaultKeys {
                             meant -> meant.values().forEach(mapping.values()::putIfAbsent),
                             () -> mapping.values().putIfAbsent(TYPE, alone));
         } else if (!mapping.values().containsKey(TYPE)) {
-            schema.usual(axis)
+            schema.defaultType(axis)
                     .ifPresent(name -> mapping.values().put(TYPE, new YamlNode.Scalar(name, false, mapping.place())));
         }
         return mapping;
@@ -190,15 +190,15 @@ final class DefaultKeys {
     }
 
     /**
-     * Merges the user's value {@code said} over the default {@code rest}. A map without a type overrides individual
+     * Merges the user's value {@code explicit} over the default {@code rest}. A map without a type overrides individual
      * keys; a map with a type, or a bare name, replaces the component.
      */
-    private YamlNode over(Type type, YamlNode said, YamlNode rest) {
+    private YamlNode over(Type type, YamlNode explicit, YamlNode rest) {
         if (!(type instanceof Class<?> wanted)
-                || !(said instanceof YamlNode.Mapping own)
+                || !(explicit instanceof YamlNode.Mapping own)
                 || own.values().containsKey(TYPE)
                 || own.values().containsKey(ShortForms.ALONE)) {
-            return said;
+            return explicit;
         }
         Optional<YamlNode.Mapping> changed = rest instanceof YamlNode.Mapping mapping
                 ? Optional.of(wanted.isInterface() ? typed(wanted, mapping) : mapping)
@@ -209,7 +209,7 @@ final class DefaultKeys {
                         .orElse(null)
                 : wanted;
         if (changed.isEmpty() || record == null || !record.isRecord() || schema.impliesAnother(wanted, record, own)) {
-            return said;
+            return explicit;
         }
         Map<String, YamlNode> others = changed.get().values();
         if (wanted.isInterface()) {

@@ -42,7 +42,7 @@ public final class FormerDefaults {
     /** Returns whether each key of a record of scalars has its default, today's or the former one. */
     public static boolean areAllDefaults(Record settings) {
         return RecipeSchema.keys(settings.getClass()).stream()
-                .allMatch(key -> has(settings, key, key.otherwise()) || has(settings, key, key.formerDefault()));
+                .allMatch(key -> has(settings, key, key.defaultValue()) || has(settings, key, key.formerDefault()));
     }
 
     private Object merge(Object given, Object stored, YamlNode written, String path) {
@@ -71,8 +71,8 @@ public final class FormerDefaults {
     }
 
     private Object mergeKey(RecipeSchema.Key key, Object given, Object stored, YamlNode written, String path) {
-        Optional<YamlNode> former = defaultOfItsTime(key, written);
-        if (has(stored, key, former) && has(given, key, key.otherwise())) {
+        Optional<YamlNode> former = defaultWhenStored(key, written);
+        if (has(stored, key, former) && has(given, key, key.defaultValue())) {
             log.accept("hint: the run keeps %s: %s, which was the default of an earlier release"
                     .formatted(RecordReader.below(path, key.name()), shown(former.orElseThrow())));
             return key.of(stored);
@@ -96,9 +96,9 @@ public final class FormerDefaults {
     }
 
     /** Returns the default that a stored record may have been resolved with, unless that is today's. */
-    private static Optional<YamlNode> defaultOfItsTime(RecipeSchema.Key key, YamlNode written) {
+    private static Optional<YamlNode> defaultWhenStored(RecipeSchema.Key key, YamlNode written) {
         if (YamlPath.child(written, key.name()).isEmpty()) {
-            return key.unwritten().isEmpty() ? key.ifLacking() : Optional.empty();
+            return key.unwritten().isEmpty() ? key.valueIfMissing() : Optional.empty();
         }
         return key.formerDefault()
                 .filter(any -> YamlPath.child(

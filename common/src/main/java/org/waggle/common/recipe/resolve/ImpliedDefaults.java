@@ -46,8 +46,8 @@ record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     }
 
     private static void replace(YamlNode node, String path, String value) {
-        String place = "default of " + RecordReader.lastKey(path);
-        new SetOption(place, YamlPath.parse(path).orElseThrow(), new YamlNode.Scalar(value, false, place))
+        String location = "default of " + RecordReader.lastKey(path);
+        new SetOption(location, YamlPath.parse(path).orElseThrow(), new YamlNode.Scalar(value, false, location))
                 .applyTo(node, true);
     }
 

@@ -23,44 +23,44 @@ record NodeInheritance(YamlNode.Mapping recipe) {
     }
 
     private void fill() {
-        unlessSaid(recipe, "exchange", new YamlNode.Scalar("none", false, recipe.place()));
-        unlessSaid(recipe, NODES, new YamlNode.Mapping(new LinkedHashMap<>(), recipe.place()));
+        valueOrDefault(recipe, "exchange", new YamlNode.Scalar("none", false, recipe.place()));
+        valueOrDefault(recipe, NODES, new YamlNode.Mapping(new LinkedHashMap<>(), recipe.place()));
         if (recipe.values().get(NODES) instanceof YamlNode.Mapping nodes) {
-            int place = 0;
+            int index = 0;
             for (Map.Entry<String, YamlNode> node : new TreeMap<>(nodes.values()).entrySet()) {
-                YamlNode said = node.getValue().missing()
+                YamlNode explicit = node.getValue().missing()
                         ? new YamlNode.Mapping(
                                 new LinkedHashMap<>(), node.getValue().place())
                         : node.getValue();
-                nodes.values().put(node.getKey(), said);
-                fill(said, place++);
+                nodes.values().put(node.getKey(), explicit);
+                fill(explicit, index++);
             }
         }
     }
 
-    private void fill(YamlNode said, int place) {
-        if (said instanceof YamlNode.Mapping node) {
+    private void fill(YamlNode explicit, int index) {
+        if (explicit instanceof YamlNode.Mapping node) {
             inherit(node, "task");
             inherit(node, "rewards");
-            unlessSaid(node, "frozen-in", new YamlNode.Items(List.of(), node.place()));
-            unlessSaid(node, "draws-from", new YamlNode.Items(List.of(), node.place()));
-            seed(node, place);
+            valueOrDefault(node, "frozen-in", new YamlNode.Items(List.of(), node.place()));
+            valueOrDefault(node, "draws-from", new YamlNode.Items(List.of(), node.place()));
+            seed(node, index);
             phases().stream().findFirst().ifPresent(phase -> inherit(phase, node, "model"));
             optimizers(node);
         }
     }
 
-    private void seed(YamlNode.Mapping node, int place) {
+    private void seed(YamlNode.Mapping node, int index) {
         if (recipe.values().get("seed") instanceof YamlNode.Scalar seed
                 && seed.text().matches("-?\\d{1,18}")) {
-            unlessSaid(
-                    node, "seed", new YamlNode.Scalar("" + (Long.parseLong(seed.text()) + place), false, seed.place()));
+            valueOrDefault(
+                    node, "seed", new YamlNode.Scalar("" + (Long.parseLong(seed.text()) + index), false, seed.place()));
         }
     }
 
     private void optimizers(YamlNode.Mapping node) {
-        unlessSaid(node, OPTIMIZERS, new YamlNode.Mapping(new LinkedHashMap<>(), node.place()));
-        if (!(node.values().get(OPTIMIZERS) instanceof YamlNode.Mapping said)) {
+        valueOrDefault(node, OPTIMIZERS, new YamlNode.Mapping(new LinkedHashMap<>(), node.place()));
+        if (!(node.values().get(OPTIMIZERS) instanceof YamlNode.Mapping explicit)) {
             return;
         }
         for (YamlNode.Mapping phase : phases()) {
@@ -68,7 +68,7 @@ record NodeInheritance(YamlNode.Mapping recipe) {
                     && phase.values().get("optimizer") instanceof YamlNode.Mapping optimizer) {
                 merge(
                         optimizer,
-                        unlessSaid(said, name.text(), new YamlNode.Mapping(new LinkedHashMap<>(), optimizer.place())));
+                        valueOrDefault(explicit, name.text(), new YamlNode.Mapping(new LinkedHashMap<>(), optimizer.place())));
             }
         }
     }
@@ -76,9 +76,9 @@ record NodeInheritance(YamlNode.Mapping recipe) {
     private static void merge(YamlNode.Mapping from, YamlNode to) {
         if (to instanceof YamlNode.Mapping mapping) {
             from.values().forEach((key, value) -> {
-                YamlNode said = unlessSaid(mapping, key, value);
-                if (value instanceof YamlNode.Mapping below && said != value) {
-                    merge(below, said);
+                YamlNode explicit = valueOrDefault(mapping, key, value);
+                if (value instanceof YamlNode.Mapping below && explicit != value) {
+                    merge(below, explicit);
                 }
             });
         }
@@ -103,16 +103,16 @@ record NodeInheritance(YamlNode.Mapping recipe) {
     private static void inherit(YamlNode.Mapping from, YamlNode.Mapping node, String key) {
         YamlNode value = from.values().get(key);
         if (value != null) {
-            unlessSaid(node, key, value);
+            valueOrDefault(node, key, value);
         }
     }
 
-    private static YamlNode unlessSaid(YamlNode.Mapping node, String key, YamlNode value) {
-        YamlNode said = node.values().get(key);
-        if (said == null || said.missing()) {
+    private static YamlNode valueOrDefault(YamlNode.Mapping node, String key, YamlNode value) {
+        YamlNode explicit = node.values().get(key);
+        if (explicit == null || explicit.missing()) {
             node.values().put(key, value);
             return value;
         }
-        return said;
+        return explicit;
     }
 }

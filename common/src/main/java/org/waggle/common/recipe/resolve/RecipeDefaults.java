@@ -24,9 +24,9 @@ import org.waggle.common.recipe.yaml.YamlPath;
  *
  * @param schema the known keys and components
  * @param records parses resolved subtrees
- * @param around information about the cluster, models and data
+ * @param context information about the cluster, models and data
  */
-record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext around) {
+record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionContext context) {
     private static final String NODES = "nodes";
 
     /** Resolves a whole recipe. Nodes come last, because they inherit from the rest. */
@@ -40,7 +40,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
         YamlNode nodes = recipe.values().remove(NODES);
         complete(Recipe.class, recipe, "", recipe);
         new CompletionLengths(
-                        new AutoValues(recipe, schema, records, around),
+                        new AutoValues(recipe, schema, records, context),
                         settings.of(Setting.MAX_TOKENS).map(SetOption::value))
                 .adjust();
         new ImpliedDefaults(recipe, settings).apply();
@@ -55,16 +55,16 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     /** Resolves the settings that need a valid recipe: model revisions, and sizes that depend on the memory plan. */
     Recipe finish(Recipe recipe, YamlNode root) {
         Recipe pinned =
-                (Recipe) new RecordReader(schema, new RevisionPinning(recipe, around)).read(Recipe.class, root, "");
-        AutoValues choices = new AutoValues(root, schema, records, around);
+                (Recipe) new RecordReader(schema, new RevisionPinning(recipe, context)).read(Recipe.class, root, "");
+        AutoValues choices = new AutoValues(root, schema, records, context);
         Map<Choice, String> open =
                 new EnumMap<>(Map.of(Choice.SLOTS, "slots", Choice.MICRO_BATCH, "micro-batch-tokens"));
         open.values().removeIf(key -> !choices.wasDecided("engine." + key));
-        if (open.isEmpty() || !around.cluster().hasGpus()) {
+        if (open.isEmpty() || !context.cluster().hasGpus()) {
             return pinned;
         }
-        EngineRecipe engine = around.fitted(recipe, open.keySet());
-        open.forEach((choice, key) -> around.decided(
+        EngineRecipe engine = context.fitted(recipe, open.keySet());
+        open.forEach((choice, key) -> context.decided(
                 "engine." + key, String.valueOf(Records.values(engine).get(key)), choice.meaning()));
         return Records.with(pinned, "engine", engine);
     }
@@ -77,7 +77,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
     private YamlNode complete(Type type, YamlNode node, String path, YamlNode recipe) {
         DefaultKeys keys = new DefaultKeys(schema);
         YamlNode filled = keys.filled(type, node, path);
-        AutoValues choices = new AutoValues(recipe, schema, records, around);
+        AutoValues choices = new AutoValues(recipe, schema, records, context);
         while (!keys.undecided().isEmpty()) {
             Undecided next = keys.undecided().remove();
             Optional<YamlNode> decided = choices.of(next);
@@ -86,7 +86,7 @@ record RecipeDefaults(RecipeSchema schema, RecordReader records, ResolutionConte
                 continue;
             }
             if (next.choice().compareTo(Choice.WEIGHTS) > 0) {
-                around.decided(next.path(), shown(decided.get()), next.choice().meaning());
+                context.decided(next.path(), shown(decided.get()), next.choice().meaning());
             }
             next.record().values().put(next.key(), keys.filled(next.type(), decided.get(), next.path()));
         }

@@ -56,12 +56,12 @@ public final class RecipeReader {
     /**
      * Creates a reader for user-written recipes, which may omit keys that have defaults.
      *
-     * @param around information about the cluster, models and data, for {@code auto} keys
+     * @param context information about the cluster, models and data, for {@code auto} keys
      */
-    public RecipeReader(ComponentRegistry registry, ResolutionContext around) {
+    public RecipeReader(ComponentRegistry registry, ResolutionContext context) {
         this.schema = new RecipeSchema(registry);
         this.records = new RecordReader(schema);
-        this.defaults = new RecipeDefaults(schema, records, around);
+        this.defaults = new RecipeDefaults(schema, records, context);
     }
 
     /**
@@ -118,7 +118,7 @@ public final class RecipeReader {
      * @param overrides as for {@link #read}
      * @throws RunException of kind {@link FailureKind#INPUT} if it isn't YAML, or an override's path is invalid
      */
-    public RawRecipe given(String source, String yamlText, List<String> overrides) {
+    public RawRecipe readRaw(String source, String yamlText, List<String> overrides) {
         boolean isNamed = YamlPath.child(parsed(source, yamlText), NAME).isPresent()
                 || overrides.stream().anyMatch(RecipeReader::isName);
         YamlNode root = overridden(source, yamlText, overrides);
@@ -184,14 +184,14 @@ public final class RecipeReader {
         }
         boolean isShort = defaults != null;
         if (isShort) {
-            ShortForms.writeOut(source, root);
+            ShortForms.expand(source, root);
         }
         SettingOverrides settings = new SettingOverrides(overrides);
         for (SetOption option : settings.others()) {
             option.applyTo(root, isShort);
             if (isShort) {
                 // The next override may refer to a name that this one introduced.
-                ShortForms.writeOut(source, root);
+                ShortForms.expand(source, root);
             }
         }
         settings.applyTo(root, schema);
@@ -337,11 +337,11 @@ public final class RecipeReader {
     }
 
     private static void requireUsable(Optional<DeferredRecipeError> found, YamlNode root) {
-        found.ifPresent(objection -> {
-            YamlNode near = YamlPath.parse(objection.path())
+        found.ifPresent(error -> {
+            YamlNode near = YamlPath.parse(error.path())
                     .map(path -> path.deepest(root))
                     .orElse(root);
-            throw RecordReader.failure(objection.what(), near, objection.path());
+            throw RecordReader.failure(error.what(), near, error.path());
         });
     }
 

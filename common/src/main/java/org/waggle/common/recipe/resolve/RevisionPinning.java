@@ -9,14 +9,14 @@ import org.waggle.common.spi.Reward;
  * Pins the hub ids in a recipe's components to commits, so that a resumed run reads the same weights.
  *
  * @param recipe the recipe, whose models a reward may refer to by name
- * @param around resolves the ids
+ * @param context resolves the ids
  */
-record RevisionPinning(Recipe recipe, ResolutionContext around) implements UnaryOperator<Object> {
+record RevisionPinning(Recipe recipe, ResolutionContext context) implements UnaryOperator<Object> {
     @Override
     public Object apply(Object component) {
         if (component instanceof ModelRecipe.Pretrained model) {
             return new ModelRecipe.Pretrained(
-                    around.pinned(model.path()),
+                    context.pinned(model.path()),
                     model.prompts(),
                     model.adapter(),
                     model.input(),
@@ -27,7 +27,7 @@ record RevisionPinning(Recipe recipe, ResolutionContext around) implements Unary
                     model.chatTemplate());
         }
         return component instanceof Reward reward
-                ? reward.asking(name -> recipe.models().containsKey(name) ? name : around.pinned(name))
+                ? reward.asking(name -> recipe.models().containsKey(name) ? name : context.pinned(name))
                 : component;
     }
 }

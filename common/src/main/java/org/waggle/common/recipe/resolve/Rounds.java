@@ -15,11 +15,11 @@ final class Rounds {
     private static final String PHASES = "phases";
     private static final String OPTIMIZER = "optimizer";
     private static final String MOMENTS = "moments";
-    private static final int MOST = 1000;
+    private static final int MAX_ROUNDS = 1000;
 
     private Rounds() {}
 
-    static boolean isOne(YamlNode node) {
+    static boolean isRounds(YamlNode node) {
         return node instanceof YamlNode.Mapping phase
                 && phase.values().get(TYPE) instanceof YamlNode.Scalar type
                 && type.text().equals("rounds");
@@ -30,7 +30,7 @@ final class Rounds {
      *
      * @param named the phases of one round, with types and names filled in
      */
-    static List<YamlNode> writtenOut(YamlNode.Mapping rounds, YamlNode.Items named) {
+    static List<YamlNode> expanded(YamlNode.Mapping rounds, YamlNode.Items named) {
         int times = times(rounds);
         List<YamlNode> phases = new ArrayList<>();
         for (int round = 1; round <= times; round++) {
@@ -75,11 +75,11 @@ final class Rounds {
     }
 
     private static int times(YamlNode.Mapping rounds) {
-        String said = rounds.values().get(TIMES) instanceof YamlNode.Scalar times ? times.text() : "none";
-        if (!said.matches("[1-9]\\d{0,3}") || Integer.parseInt(said) > MOST) {
+        String text = rounds.values().get(TIMES) instanceof YamlNode.Scalar times ? times.text() : "none";
+        if (!text.matches("[1-9]\\d{0,3}") || Integer.parseInt(text) > MAX_ROUNDS) {
             throw RunException.input(
-                    "Invalid times: %s (must be an integer from 1 to %d), %s", said, MOST, rounds.place());
+                    "Invalid times: %s (must be an integer from 1 to %d), %s", text, MAX_ROUNDS, rounds.place());
         }
-        return Integer.parseInt(said);
+        return Integer.parseInt(text);
     }
 }

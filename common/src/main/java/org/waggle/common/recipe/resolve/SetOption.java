@@ -39,10 +39,10 @@ record SetOption(String said, YamlPath path, YamlNode value) {
                     "Invalid --set: %s (must be PATH=VALUE, such as seed=7 or phases.grpo.steps=20)".formatted(text));
         }
         String yaml = setting.substring(equals + 1);
-        String said = space < 0 ? "--set " + text : text.substring(0, space + 1) + yaml;
+        String content = space < 0 ? "--set " + text : text.substring(0, space + 1) + yaml;
         YamlNode value =
-                yaml.isBlank() ? new YamlNode.Scalar("", false, said) : new YamlParser(said, line -> said).parse(yaml);
-        return new SetOption(said, path.get(), value);
+                yaml.isBlank() ? new YamlNode.Scalar("", false, content) : new YamlParser(content, line -> content).parse(yaml);
+        return new SetOption(content, path.get(), value);
     }
 
     /**

@@ -29,7 +29,7 @@ final class ShortForms {
      *
      * @param source name of the file
      */
-    static void writeOut(String source, YamlNode root) {
+    static void expand(String source, YamlNode root) {
         if (!(root instanceof YamlNode.Mapping recipe)) {
             return;
         }
@@ -37,7 +37,7 @@ final class ShortForms {
         alone(recipe, "models", "policy");
         alone(recipe, "rewards", "");
         RecipeSchema.key(Recipe.class, PHASES)
-                .otherwise()
+                .defaultValue()
                 .ifPresent(usual -> recipe.values().putIfAbsent(PHASES, usual));
         listed(recipe, PHASES);
         listed(recipe, "trackers");
@@ -99,7 +99,7 @@ final class ShortForms {
 
     private static void name(YamlNode.Items phases) {
         List<YamlNode> all = phases.items().stream()
-                .flatMap(phase -> Rounds.isOne(phase) ? rounds((YamlNode.Mapping) phase) : Stream.of(phase))
+                .flatMap(phase -> Rounds.isRounds(phase) ? rounds((YamlNode.Mapping) phase) : Stream.of(phase))
                 .toList();
         phases.items().clear();
         phases.items().addAll(all);
@@ -120,7 +120,7 @@ final class ShortForms {
     private static Stream<YamlNode> rounds(YamlNode.Mapping rounds) {
         YamlNode.Items phases = Rounds.phases(rounds);
         name(phases);
-        return Rounds.writtenOut(rounds, phases).stream();
+        return Rounds.expanded(rounds, phases).stream();
     }
 
     private static YamlNode.Scalar text(String text, YamlNode near) {

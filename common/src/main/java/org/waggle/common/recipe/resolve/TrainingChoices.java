@@ -56,7 +56,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
     /** AdamW moves every weight by about the learning rate, so a value moves by that times the hidden size. */
     String valueLearningRate() {
         int hidden = recipe.at(model() + ".path")
-                .map(path -> recipe.around().checkpoint(path).hiddenSize())
+                .map(path -> recipe.context().checkpoint(path).hiddenSize())
                 .or(() -> recipe.at(model() + ".hidden-size")
                         .filter(size -> size.matches("\\d{1,9}"))
                         .map(Integer::valueOf))

@@ -165,7 +165,7 @@ public final class RecipeSchema {
     }
 
     /** Returns the default {@code type}: the extension point's component with a shorthand, if there is exactly one. */
-    public Optional<String> usual(Class<?> axis) {
+    public Optional<String> defaultType(Class<?> axis) {
         List<Abbreviation> all = abbreviations(axis);
         return all.size() == 1 ? Optional.of(all.get(0).component()) : Optional.empty();
     }
@@ -174,7 +174,7 @@ public final class RecipeSchema {
      * Returns whether an untyped map has a {@code path}, which the default component accepts and the given one lacks.
      */
     public boolean impliesAnother(Class<?> axis, Class<?> component, YamlNode.Mapping mapping) {
-        if (!axis.isInterface() || usual(axis).isEmpty()) {
+        if (!axis.isInterface() || defaultType(axis).isEmpty()) {
             return false;
         }
         String name = abbreviations(axis).get(0).key().name();
@@ -245,12 +245,12 @@ public final class RecipeSchema {
         }
 
         /** Returns the key's default; empty if it has no fixed default. */
-        public Optional<YamlNode> otherwise() {
+        public Optional<YamlNode> defaultValue() {
             Default otherwise = component.getAnnotation(Default.class);
-            String place = "default of " + name();
+            String location = "default of " + name();
             return otherwise == null
                     ? Optional.empty()
-                    : Optional.of(new YamlParser(place, line -> place).parse(otherwise.value()));
+                    : Optional.of(new YamlParser(location, line -> location).parse(otherwise.value()));
         }
 
         /** Returns its value in a mapping, or null; that of a {@link NameOrIndex} counts as quoted. */
@@ -265,15 +265,15 @@ public final class RecipeSchema {
         }
 
         /** Returns the value to assume if a resolved recipe lacks this key; empty if the key is required. */
-        public Optional<YamlNode> ifLacking() {
+        public Optional<YamlNode> valueIfMissing() {
             Later later = component.getAnnotation(Later.class);
             if (later == null) {
                 return Optional.empty();
             }
-            String place = "earlier value of " + name();
+            String location = "earlier value of " + name();
             return later.value().isEmpty()
-                    ? otherwise()
-                    : Optional.of(new YamlParser(place, line -> place).parse(later.value()));
+                    ? defaultValue()
+                    : Optional.of(new YamlParser(location, line -> location).parse(later.value()));
         }
 
         /**
@@ -281,15 +281,15 @@ public final class RecipeSchema {
          * resolved recipes.
          */
         public Optional<YamlNode> unwritten() {
-            return ifLacking()
+            return valueIfMissing()
                     .filter(node -> component.getAnnotation(Later.class).value().isEmpty());
         }
 
         /** Returns the value of its {@link FormerDefault}, if it has one. */
         public Optional<YamlNode> formerDefault() {
-            String place = "former default of " + name();
+            String location = "former default of " + name();
             return Optional.ofNullable(component.getAnnotation(FormerDefault.class))
-                    .map(former -> new YamlParser(place, line -> place).parse(former.value()));
+                    .map(former -> new YamlParser(location, line -> location).parse(former.value()));
         }
 
         /** Returns the rule that resolves {@code auto} for this key, if any. */
@@ -308,7 +308,7 @@ public final class RecipeSchema {
         /** A default wins over a choice, except for held-out: its default only gives {@code {share: 0.1}} a type. */
         public boolean isAutoIfOmitted() {
             return choice().filter(
-                            choice -> choice == Choice.HELD_OUT || otherwise().isEmpty())
+                            choice -> choice == Choice.HELD_OUT || defaultValue().isEmpty())
                     .isPresent();
         }
 

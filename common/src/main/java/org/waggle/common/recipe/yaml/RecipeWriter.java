@@ -97,14 +97,14 @@ public final class RecipeWriter {
         Map<String, Object> keys = new LinkedHashMap<>();
         for (RecipeSchema.Key key : RecipeSchema.keys(record.getClass())) {
             Object value = key.of(record);
-            if (!isLacking(key, value)) {
+            if (!isOmitted(key, value)) {
                 keys.put(key.name(), value(key.component().getGenericType(), value));
             }
         }
         return keys;
     }
 
-    private boolean isLacking(RecipeSchema.Key key, Object value) {
+    private boolean isOmitted(RecipeSchema.Key key, Object value) {
         return key.unwritten()
                 .map(node -> new RecordReader(schema).read(key.component().getGenericType(), node, key.name()))
                 .filter(value::equals)

@@ -134,8 +134,8 @@ public final class RecordReader {
         requireKnown(record, mapping, path);
         List<Object> values = new ArrayList<>();
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
-            YamlNode said = key.in(mapping);
-            YamlNode value = said == null ? key.ifLacking().orElse(null) : said;
+            YamlNode explicit = key.in(mapping);
+            YamlNode value = explicit == null ? key.valueIfMissing().orElse(null) : explicit;
             String below = below(path, key.name());
             if (value == null || value.missing()) {
                 throw missing(below, value == null ? mapping : value, key.doc());

@@ -23,7 +23,7 @@ public final class ScalarReader {
     private static final Pattern UNDERSCORE = Pattern.compile("(?<=[0-9])_(?=[0-9])");
 
     /** The boolean literals of YAML 1.1. */
-    private static final Map<String, Boolean> TRUTHS =
+    private static final Map<String, Boolean> BOOLEANS =
             Map.of("true", true, "yes", true, "on", true, "false", false, "no", false, "off", false);
 
     private ScalarReader() {}
@@ -42,7 +42,7 @@ public final class ScalarReader {
         if (type.isEnum()) {
             return word(type, scalar, path);
         }
-        return type == boolean.class || type == Boolean.class ? truth(scalar, path) : number(type, scalar, path);
+        return type == boolean.class || type == Boolean.class ? parseBoolean(scalar, path) : number(type, scalar, path);
     }
 
     /** Describes a type for messages and documentation. */
@@ -94,8 +94,8 @@ public final class ScalarReader {
         return Interval.of(steps);
     }
 
-    private static boolean truth(YamlNode.Scalar scalar, String path) {
-        Boolean truth = TRUTHS.get(scalar.text().strip().toLowerCase(Locale.ROOT));
+    private static boolean parseBoolean(YamlNode.Scalar scalar, String path) {
+        Boolean truth = BOOLEANS.get(scalar.text().strip().toLowerCase(Locale.ROOT));
         if (truth == null) {
             throw invalid(scalar, path, "must be true or false");
         }
@@ -108,7 +108,7 @@ public final class ScalarReader {
             throw invalid(scalar, path, "must be " + kind(type));
         }
         if (type != double.class && type != Double.class && type != Interval.class) {
-            return whole(type, text, scalar, path);
+            return parseInteger(type, text, scalar, path);
         }
         double number = Double.parseDouble(text);
         if (!Double.isFinite(number)) {
@@ -118,7 +118,7 @@ public final class ScalarReader {
     }
 
     /** Parses an integer, also accepting forms that programs emit, such as {@code 1e+06} and {@code 20.0}. */
-    private static Object whole(Class<?> type, String text, YamlNode.Scalar scalar, String path) {
+    private static Object parseInteger(Class<?> type, String text, YamlNode.Scalar scalar, String path) {
         boolean isInt = type == int.class || type == Integer.class;
         try {
             BigDecimal number = new BigDecimal(text);

@@ -29,12 +29,12 @@ import org.yaml.snakeyaml.reader.ReaderException;
  */
 public final class YamlParser {
     /** Limits alias expansion, since nested aliases grow exponentially. */
-    static final int MOST_COPIES = 10_000;
+    static final int MAX_COPIES = 10_000;
 
     private static final String MERGE = "<<";
 
     private final String source;
-    private final IntFunction<String> places;
+    private final IntFunction<String> locations;
     private final Set<org.yaml.snakeyaml.nodes.Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<org.yaml.snakeyaml.nodes.Node> read = Collections.newSetFromMap(new IdentityHashMap<>());
     private int copies;
@@ -43,11 +43,11 @@ public final class YamlParser {
      * Creates a parser for one text.
      *
      * @param source name of the text, for messages
-     * @param places formats a line number, from 1, as a location for messages
+     * @param locations formats a line number, from 1, as a location for messages
      */
-    public YamlParser(String source, IntFunction<String> places) {
+    public YamlParser(String source, IntFunction<String> locations) {
         this.source = source;
-        this.places = places;
+        this.locations = locations;
     }
 
     /** Parses the text, which must contain exactly one document. */
@@ -58,10 +58,10 @@ public final class YamlParser {
             if (!documents.hasNext()) {
                 throw failure("Cannot read %s: it is empty (start from one of recipes/)".formatted(source));
             }
-            YamlNode first = convert(documents.next(), places.apply(1));
+            YamlNode first = convert(documents.next(), locations.apply(1));
             if (documents.hasNext()) {
                 throw failure("Cannot read %s: it has more than one YAML document (remove '---')"
-                        .formatted(place(documents.next())));
+                        .formatted(location(documents.next())));
             }
             return first;
         } catch (MarkedYAMLException e) {
@@ -78,7 +78,7 @@ public final class YamlParser {
     private String unreadable(MarkedYAMLException e) {
         Mark mark = e.getProblemMark() != null ? e.getProblemMark() : e.getContextMark();
         String problem = e.getProblem().replaceAll("\\. \\(Do not use .*\\)$", "");
-        return "Cannot read %s: %s (%s)".formatted(places.apply(mark.getLine() + 1), problem, remedy(problem));
+        return "Cannot read %s: %s (%s)".formatted(locations.apply(mark.getLine() + 1), problem, remedy(problem));
     }
 
     private static String remedy(String problem) {
@@ -94,48 +94,48 @@ public final class YamlParser {
         long line =
                 text.codePoints().limit(e.getPosition()).filter(c -> c == '\n').count() + 1;
         return "Cannot read %s: character U+%04X (recipes are plain UTF-8 text: write \"\\u%04X\" in quotes)"
-                .formatted(places.apply((int) line), e.getCodePoint(), e.getCodePoint());
+                .formatted(locations.apply((int) line), e.getCodePoint(), e.getCodePoint());
     }
 
     /** Converts a node, rejecting cycles and counting repeat visits as alias expansions. */
-    private YamlNode convert(org.yaml.snakeyaml.nodes.Node node, String place) {
+    private YamlNode convert(org.yaml.snakeyaml.nodes.Node node, String location) {
         if (!open.add(node)) {
-            throw failure("Invalid anchor: &%s (it refers to itself), %s".formatted(node.getAnchor(), place(node)));
+            throw failure("Invalid anchor: &%s (it refers to itself), %s".formatted(node.getAnchor(), location(node)));
         }
-        if (!read.add(node) && ++copies > MOST_COPIES) {
+        if (!read.add(node) && ++copies > MAX_COPIES) {
             throw failure("Cannot read %s: its aliases expand to more than %d values (too large for a recipe)"
-                    .formatted(source, MOST_COPIES));
+                    .formatted(source, MAX_COPIES));
         }
-        YamlNode converted = converted(node, place);
+        YamlNode converted = converted(node, location);
         open.remove(node);
         return converted;
     }
 
-    private YamlNode converted(org.yaml.snakeyaml.nodes.Node node, String place) {
+    private YamlNode converted(org.yaml.snakeyaml.nodes.Node node, String location) {
         if (node instanceof ScalarNode scalar && node.getTag().equals(Tag.STR)) {
-            return new YamlNode.Scalar(scalar.getValue(), scalar.getScalarStyle() != ScalarStyle.PLAIN, place);
+            return new YamlNode.Scalar(scalar.getValue(), scalar.getScalarStyle() != ScalarStyle.PLAIN, location);
         }
         if (node instanceof SequenceNode sequence && node.getTag().equals(Tag.SEQ)) {
             List<YamlNode> items = new ArrayList<>();
-            sequence.getValue().forEach(item -> items.add(convert(item, place(item))));
-            return new YamlNode.Items(items, place);
+            sequence.getValue().forEach(item -> items.add(convert(item, location(item))));
+            return new YamlNode.Items(items, location);
         }
         if (node instanceof MappingNode mapping && node.getTag().equals(Tag.MAP)) {
-            return new YamlNode.Mapping(values(mapping), place);
+            return new YamlNode.Mapping(values(mapping), location);
         }
         throw failure(
-                "Invalid tag: %s (YAML tags are not supported: remove it), %s".formatted(node.getTag(), place(node)));
+                "Invalid tag: %s (YAML tags are not supported: remove it), %s".formatted(node.getTag(), location(node)));
     }
 
     private Map<String, YamlNode> values(MappingNode mapping) {
         Map<String, YamlNode> values = new LinkedHashMap<>();
         Map<String, YamlNode> merged = new LinkedHashMap<>();
         for (NodeTuple entry : mapping.getValue()) {
-            String place = place(entry.getKeyNode());
-            if (!(convert(entry.getKeyNode(), place) instanceof YamlNode.Scalar key) || key.missing()) {
-                throw failure("Invalid key (must be a word in kebab-case), " + place);
+            String location = location(entry.getKeyNode());
+            if (!(convert(entry.getKeyNode(), location) instanceof YamlNode.Scalar key) || key.missing()) {
+                throw failure("Invalid key (must be a word in kebab-case), " + location);
             }
-            YamlNode value = convert(entry.getValueNode(), place);
+            YamlNode value = convert(entry.getValueNode(), location);
             if (key.text().equals(MERGE) && !key.quoted()) {
                 maps(value).forEach(map -> map.values().forEach(merged::putIfAbsent));
                 continue;
@@ -143,7 +143,7 @@ public final class YamlParser {
             YamlNode before = values.put(key.text(), value);
             if (before != null) {
                 throw failure("Duplicate key: %s (keep one; the first is %s), %s"
-                        .formatted(key.text(), before.place(), place));
+                        .formatted(key.text(), before.place(), location));
             }
         }
         merged.forEach(values::putIfAbsent);
@@ -164,8 +164,8 @@ public final class YamlParser {
                 .toList();
     }
 
-    private String place(org.yaml.snakeyaml.nodes.Node node) {
-        return places.apply(node.getStartMark().getLine() + 1);
+    private String location(org.yaml.snakeyaml.nodes.Node node) {
+        return locations.apply(node.getStartMark().getLine() + 1);
     }
 
     private static RunException failure(String message) {

@@ -61,7 +61,7 @@ public final class YamlText {
         options.setIndentWithIndicator(true);
         options.setSplitLines(false);
         LoaderOptions loading = new LoaderOptions();
-        loading.setMaxAliasesForCollections(YamlParser.MOST_COPIES);
+        loading.setMaxAliasesForCollections(YamlParser.MAX_COPIES);
         return new Yaml(new SafeConstructor(loading), new Scalars(options), options, loading, new EverythingIsText());
     }
 

@@ -19,7 +19,7 @@ class RoundsTest {
     private static List<String> phases(String yaml, Function<Map<String, YamlNode>, String> shown) {
         YamlNode.Mapping recipe =
                 (YamlNode.Mapping) new YamlParser("r.yaml", line -> "r.yaml line " + line).parse(yaml);
-        ShortForms.writeOut("r.yaml", recipe);
+        ShortForms.expand("r.yaml", recipe);
         return ((YamlNode.Items) Objects.requireNonNull(recipe.values().get("phases")))
                 .items().stream()
                         .map(phase -> ((YamlNode.Mapping) phase).values())

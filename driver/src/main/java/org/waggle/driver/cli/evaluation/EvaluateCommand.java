@@ -255,7 +255,7 @@ public final class EvaluateCommand implements Callable<Integer> {
         try (InferenceGenerator local = InferenceGenerator.open(opened, spark.gpu(), ModelOptions::printHint)) {
             CombinedEvaluator evaluator = task.evaluator(spec, local, seed);
             Optional<SamplerRunner> search =
-                    task.sampler(spark.surroundings(), opened.spec(), evaluator.sampling(), seed);
+                    task.sampler(spark.resolutionContext(), opened.spec(), evaluator.sampling(), seed);
             SortedMap<String, Measurement> measured = new TaskEvaluation(
                             spec, evaluator, seed, task.timeout(), episodes, search)
                     .of(local.policy(), done -> System.err.printf("%,d of %,d problems%n", done, evaluator.problems()));
@@ -287,6 +287,6 @@ public final class EvaluateCommand implements Callable<Integer> {
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(
-                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)), overrides, spark.surroundings());
+                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)), overrides, spark.resolutionContext());
     }
 }

@@ -103,7 +103,7 @@ public final class RewardCommand implements Callable<Integer> {
         JsonLine.each(
                 System.in,
                 line -> System.out.println(
-                        shown(judge.judged(line, Set.of(COMPLETION), List.of(line.text(COMPLETION))))));
+                        shown(judge.scoreTexts(line, Set.of(COMPLETION), List.of(line.text(COMPLETION))))));
     }
 
     /** Validates the rewards' models and prints their hints, so that a bad model is not blamed on an input line. */

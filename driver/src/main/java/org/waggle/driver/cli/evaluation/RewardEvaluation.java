@@ -117,7 +117,7 @@ public final class RewardEvaluation {
         RewardRecipe rewards = options.judge().orElseGet(() -> options.only(given.channels()));
         TaskRecipe recipe =
                 files.read(new TaskRecipe(given.task(), rewards.rewards()), model.orElse(null), new Environment.None());
-        int count = options.asked(recipe);
+        int count = options.problemCount(recipe);
         TextScorer scorer = scorer(rewards, model).with(recipe.task().optionalColumns());
         return new OnTask(
                 recipe.task(), TaskEvaluation.problems(recipe, count, seed), scorer, options.threshold(), seed);

@@ -151,10 +151,10 @@ final class TaskOptions {
 
     /** Reads the sampler, if there is one; see {@link SamplerSpec#read}. */
     Optional<SamplerRunner> sampler(
-            RunResolutionContext around, ModelSpec model, SamplingSettings settings, Seed seed) {
+            RunResolutionContext context, ModelSpec model, SamplingSettings settings, Seed seed) {
         SamplerSpec spec =
                 new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--sampler-reward", samplerReward);
-        return hasSampler() ? Optional.of(spec.read(around, model, settings, samples, seed)) : Optional.empty();
+        return hasSampler() ? Optional.of(spec.read(context, model, settings, samples, seed)) : Optional.empty();
     }
 
     boolean json() {
@@ -197,11 +197,11 @@ final class TaskOptions {
         String name = channel(channels);
         return new RewardRecipe(
                 Map.of(name, Objects.requireNonNull(channels.get(name))),
-                (group, said, context) -> Objects.requireNonNull(said.get(name)).values());
+                (group, scores, context) -> Objects.requireNonNull(scores.get(name)).values());
     }
 
     /** Returns {@code --problems}, capped at the size of the split. */
-    int asked(TaskRecipe recipe) {
+    int problemCount(TaskRecipe recipe) {
         Check.that(problems >= 1, "--problems", problems, "must be >= 1");
         return (int) Math.min(problems, recipe.task().size(TaskEvaluation.split(recipe)));
     }
@@ -215,13 +215,13 @@ final class TaskOptions {
         String judge = channel(recipe.channels());
         List<Integer> counts =
                 k.isEmpty() ? List.of(1, samples).stream().distinct().toList() : k;
-        int asked = asked(recipe);
-        int room = model.room(TaskEvaluation.problems(recipe, asked, seed));
+        int requested = problemCount(recipe);
+        int room = model.remainingContext(TaskEvaluation.problems(recipe, requested, seed));
         SamplingSettings settings =
                 environment.isGiven() ? sampling.ofEpisodes(model, 1) : sampling.settings(model.generation(), room, 1);
         return new CombinedEvaluator(List.of(
-                new PassAtK(asked, samples, counts, judge, threshold, settings),
-                new MajorityAtK(asked, samples, counts, judge, threshold, answer, settings)));
+                new PassAtK(requested, samples, counts, judge, threshold, settings),
+                new MajorityAtK(requested, samples, counts, judge, threshold, answer, settings)));
     }
 
     private String channel(SortedMap<String, Reward> channels) {

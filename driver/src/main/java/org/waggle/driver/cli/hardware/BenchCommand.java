@@ -121,7 +121,7 @@ public final class BenchCommand implements Callable<Integer> {
      */
     private static void compute(Recipe recipe, Model model, OptionalInt gpu) {
         if (gpu.isPresent()) {
-            System.out.println(CudaDriver.gpus().get(gpu.getAsInt()).told());
+            System.out.println(CudaDriver.gpus().get(gpu.getAsInt()).describe());
             for (Precision precision : Precision.values()) {
                 compute(
                         recipe,
@@ -193,7 +193,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Recipe recipe(String... overrides) throws IOException {
-        return RecipeOptions.read(new RecipeText(RECIPE, resource()), List.of(overrides), spark.surroundings());
+        return RecipeOptions.read(new RecipeText(RECIPE, resource()), List.of(overrides), spark.resolutionContext());
     }
 
     private static String resource() throws IOException {

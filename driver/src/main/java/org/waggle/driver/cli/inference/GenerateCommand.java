@@ -145,7 +145,7 @@ public final class GenerateCommand implements Callable<Integer> {
         }
         try (InferenceGenerator open = open(chats.isEmpty() ? saved.plain() : saved.chat(system, Map.of()))) {
             SamplingSettings settings =
-                    sampling.settings(open.generation(), open.room(problems), search.areGiven() ? 1 : 0);
+                    sampling.settings(open.generation(), open.remainingContext(problems), search.areGiven() ? 1 : 0);
             Seed draws = new Seed(seed).at("generate");
             if (search.areGiven()) {
                 SamplerRunner runner = search.read(open.policy().spec(), settings, samples, draws);
@@ -234,14 +234,14 @@ public final class GenerateCommand implements Callable<Integer> {
 
     private void stream(InferenceGenerator open, Problem problem, SamplingSettings settings, Seed draws) {
         System.out.print(shownBefore(problem));
-        StringBuilder said = new StringBuilder();
+        StringBuilder text = new StringBuilder();
         open.stream(problem, settings, draws, piece -> {
-            said.append(piece);
+            text.append(piece);
             System.out.print(piece);
             System.out.flush();
         });
         System.out.println();
-        if (said.isEmpty() && chats.isEmpty() && open.isMadeForChats()) {
+        if (text.isEmpty() && chats.isEmpty() && open.isMadeForChats()) {
             System.err.println("hint: the completion is empty; this is a chat model, so try --chat");
         }
     }

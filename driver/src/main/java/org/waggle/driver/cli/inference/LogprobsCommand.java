@@ -74,11 +74,11 @@ public final class LogprobsCommand implements Callable<Integer> {
         int[] ids = line.fields().hasNonNull(IDS)
                 ? ids(line, model.spec().text().vocabulary())
                 : line.tokens(model.tokenizer());
-        int most = model.spec().text().maxPositions();
-        if (ids.length < 1 || ids.length > most) {
+        int max = model.spec().text().maxPositions();
+        if (ids.length < 1 || ids.length > max) {
             throw RunException.input(
                     "Invalid line %d: %d tokens (must be 1 to %d, the model's context length)",
-                    line.number(), ids.length, most);
+                    line.number(), ids.length, max);
         }
         // Append a dummy token to get the entropy after the last real token.
         int[] followed = Arrays.copyOf(ids, ids.length + 1);

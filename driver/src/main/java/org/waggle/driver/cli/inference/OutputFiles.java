@@ -48,10 +48,10 @@ record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
             Group group = sampling.run(policy, 0, List.of(new GroupId(1, 0, i)), List.of(request))
                     .get(0);
             Optional<ScoredGroup> scored = runner.rewards().map(worker -> requireAnyReward(worker.score(group)));
-            for (int place = 0; place < group.size(); place++) {
-                ObjectNode line = written(group, place, lines.size());
+            for (int position = 0; position < group.size(); position++) {
+                ObjectNode line = written(group, position, lines.size());
                 if (scored.isPresent()) {
-                    double reward = scored.get().rewards()[place];
+                    double reward = scored.get().rewards()[position];
                     line.put("reward", Double.isNaN(reward) ? null : Double.valueOf(reward));
                 }
                 lines.add(line + "\n");
@@ -71,8 +71,8 @@ record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
         return scored;
     }
 
-    private ObjectNode written(Group group, int place, int number) {
-        Attachment output = group.completions().get(place).output().orElseThrow();
+    private ObjectNode written(Group group, int position, int number) {
+        Attachment output = group.completions().get(position).output().orElseThrow();
         String name = "%05d.%s".formatted(number, output.mediaType().replaceFirst(".*/", ""));
         storage.replace(new Path(index.getParent(), name), output.bytes());
         ObjectNode line = JsonNodeFactory.instance

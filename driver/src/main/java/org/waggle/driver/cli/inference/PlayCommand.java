@@ -61,7 +61,7 @@ public final class PlayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PlayedRecipe played = PlayedRecipe.read(source, recipes, spark.surroundings());
+        PlayedRecipe played = PlayedRecipe.read(source, recipes, spark.resolutionContext());
         EnvironmentSpec named = played.environment();
         PlayedRewards rewards = played.rewards();
         try (LazySpark lazy = spark.lazily("play")) {

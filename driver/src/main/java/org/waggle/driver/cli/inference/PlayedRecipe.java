@@ -16,10 +16,10 @@ import org.waggle.executor.model.RunFolders;
  *
  * @param source a run folder, a YAML file or inline YAML
  */
-record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions options, RunResolutionContext around) {
-    static PlayedRecipe read(String source, RecipeOptions options, RunResolutionContext around) {
+record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions options, RunResolutionContext context) {
+    static PlayedRecipe read(String source, RecipeOptions options, RunResolutionContext context) {
         return new PlayedRecipe(
-                source, EnvironmentSpec.read(around, "RECIPE", source, options.overrides()), options, around);
+                source, EnvironmentSpec.read(context, "RECIPE", source, options.overrides()), options, context);
     }
 
     boolean isInline() {
@@ -31,15 +31,15 @@ record PlayedRecipe(String source, EnvironmentSpec environment, RecipeOptions op
         RecipeText text = text();
         RecipeReader reader = environment.run().isPresent()
                 ? new RecipeReader(RecipeOptions.components())
-                : new RecipeReader(RecipeOptions.components(), around);
+                : new RecipeReader(RecipeOptions.components(), context);
         return reader.part(kind, text.name(), text.text(), options.overrides());
     }
 
     private RecipeText text() {
         if (environment.run().isPresent()) {
-            return new RecipeText(source + "/recipe.yaml", new RunFolders(around.storage()).recipe(source));
+            return new RecipeText(source + "/recipe.yaml", new RunFolders(context.storage()).recipe(source));
         }
-        return isInline() ? new RecipeText("RECIPE", source) : RecipeText.of(source, around.storage());
+        return isInline() ? new RecipeText("RECIPE", source) : RecipeText.of(source, context.storage());
     }
 
     /** Returns its rewards; none, with a hint, if they cannot be read. */

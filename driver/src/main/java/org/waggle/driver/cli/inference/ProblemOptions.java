@@ -66,10 +66,10 @@ final class ProblemOptions {
                 .run()
                 .filter(run -> played.options().overrides().stream().noneMatch(set -> set.startsWith("task")))
                 .map(RunFolder::data);
-        RequiredColumns needs = RequiredColumns.NONE
+        RequiredColumns required = RequiredColumns.NONE
                 .with(rewards.readingColumns())
                 .with(played.environment().recipe().environment());
-        return of(files.read(recipe.task(), null, needs, snapshot), new Seed(recipe.seed()));
+        return of(files.read(recipe.task(), null, required, snapshot), new Seed(recipe.seed()));
     }
 
     private Chosen of(Task task, Seed seed) {

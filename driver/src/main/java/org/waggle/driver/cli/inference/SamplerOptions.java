@@ -32,6 +32,6 @@ final class SamplerOptions {
     /** Reads and validates both; see {@link SamplerSpec#read}. */
     SamplerRunner read(ModelSpec model, SamplingSettings settings, int samples, Seed seed) {
         return new SamplerSpec("--sampler", sampler == null ? "plain" : sampler, "--reward", reward)
-                .read(new SparkOptions().surroundings(), model, settings, samples, seed);
+                .read(new SparkOptions().resolutionContext(), model, settings, samples, seed);
     }
 }

@@ -27,7 +27,7 @@ public final class EnvironmentOption {
     /** Returns the environment; without one, prints a hint if the model was trained with one. */
     public Optional<EnvironmentSpec> read(SparkOptions spark, String model) {
         if (spec != null) {
-            return Optional.of(EnvironmentSpec.read(spark.surroundings(), "--environment", spec, List.of()));
+            return Optional.of(EnvironmentSpec.read(spark.resolutionContext(), "--environment", spec, List.of()));
         }
         RunFolders runs = new RunFolders(spark.storage());
         run(runs, model)

@@ -90,7 +90,7 @@ public final class GenerationOptions {
     }
 
     private SamplingSettings withLength(JsonNode generation, int length, double usual) {
-        tellWhatIsLeftOut(generation);
+        warnOfIgnoredSettings(generation);
         JsonNode model = generation.path("do_sample").asBoolean() ? generation : generation.path("");
         return new SamplingSettings(
                 temperature != null ? temperature : model.path("temperature").asDouble(model.isObject() ? 1 : usual),
@@ -102,7 +102,7 @@ public final class GenerationOptions {
                 stop);
     }
 
-    private static void tellWhatIsLeftOut(JsonNode generation) {
+    private static void warnOfIgnoredSettings(JsonNode generation) {
         double penalty = generation.path("repetition_penalty").asDouble(1);
         if (penalty != 1) {
             System.err.printf(

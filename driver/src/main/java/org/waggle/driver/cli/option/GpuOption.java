@@ -15,7 +15,7 @@ public final class GpuOption {
     private String asked = "";
 
     /** Returns the raw option value; empty if unset. */
-    String asked() {
+    String requested() {
         return asked;
     }
 

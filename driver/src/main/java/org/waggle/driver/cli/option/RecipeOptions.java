@@ -50,23 +50,23 @@ public final class RecipeOptions {
     }
 
     /** Resolves a recipe for training, and validates its models and first problems. */
-    public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
+    public static Recipe tried(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
-        Recipe tried = new RecipeReader(components, around)
-                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.tried(read, around.storage()));
-        around.requireRecorded(tried);
+        Recipe tried = new RecipeReader(components, context)
+                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.tried(read, context.storage()));
+        context.requireRecorded(tried);
         return tried;
     }
 
     /** Parses a recipe with its overrides, without inspecting its models or data. */
-    public static RawRecipe given(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
-        return new RecipeReader(components(), around).given(recipe.name(), recipe.text(), overrides);
+    public static RawRecipe readRaw(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
+        return new RecipeReader(components(), context).readRaw(recipe.name(), recipe.text(), overrides);
     }
 
     /** Resolves a user's recipe without the checks for training. */
-    public static Recipe read(RecipeText recipe, List<String> overrides, RunResolutionContext around) {
-        return new RecipeReader(components(), around).read(recipe.name(), recipe.text(), overrides);
+    public static Recipe read(RecipeText recipe, List<String> overrides, RunResolutionContext context) {
+        return new RecipeReader(components(), context).read(recipe.name(), recipe.text(), overrides);
     }
 
     /** The resolved recipe of a run. */
@@ -97,7 +97,7 @@ public final class RecipeOptions {
 
     /** Returns a reader of recipe fragments, for commands that run locally. */
     public static RecipeReader parts() {
-        return new RecipeReader(components(), new SparkOptions().surroundings());
+        return new RecipeReader(components(), new SparkOptions().resolutionContext());
     }
 
     /** Returns the built-in components and those of all plugins. */

@@ -41,16 +41,16 @@ public final class SparkOptions {
 
     /** Returns the Spark settings from {@code --conf} and {@code --gpu}. */
     private Map<String, String> settings() {
-        if (gpu.asked().isEmpty()) {
+        if (gpu.requested().isEmpty()) {
             return settings;
         }
-        if (!isLocal() && !gpu.asked().equals(Libtorch.NO_GPU)) {
+        if (!isLocal() && !gpu.requested().equals(Libtorch.NO_GPU)) {
             throw RunException.input(
                     "Invalid --gpu: %s (must be %s on a cluster, where Spark assigns GPUs to executors: %s)",
-                    gpu.asked(), Libtorch.NO_GPU, TaskGpus.AMOUNT);
+                    gpu.requested(), Libtorch.NO_GPU, TaskGpus.AMOUNT);
         }
         Map<String, String> all = new LinkedHashMap<>(settings);
-        all.put(TaskGpus.ASKED, gpu.asked());
+        all.put(TaskGpus.GPU_SETTING, gpu.requested());
         return all;
     }
 
@@ -66,8 +66,8 @@ public final class SparkOptions {
 
     /** Returns whether Spark runs in local mode, in a single process. */
     public boolean isLocal() {
-        String said = master.isEmpty() ? settings.getOrDefault("spark.master", "") : master;
-        String chosen = said.isEmpty() ? System.getProperty("spark.master", "local[*]") : said;
+        String text = master.isEmpty() ? settings.getOrDefault("spark.master", "") : master;
+        String chosen = text.isEmpty() ? System.getProperty("spark.master", "local[*]") : text;
         return chosen.startsWith("local") && !chosen.startsWith("local-cluster");
     }
 
@@ -84,14 +84,14 @@ public final class SparkOptions {
     }
 
     /** Returns the storage and Spark settings against which a recipe is resolved. */
-    public RunResolutionContext surroundings() {
+    public RunResolutionContext resolutionContext() {
         return new RunResolutionContext(storage(), conf());
     }
 
     /**
-     * As {@link #surroundings()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
+     * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
      */
-    public RunResolutionContext surroundings(LazySpark spark) {
+    public RunResolutionContext resolutionContext(LazySpark spark) {
         return new RunResolutionContext(storage(), conf(), () -> {
             long bytes = Hardware.ofExecutor(spark.context()).gpu();
             // Otherwise inspecting a table would start its own session, and stop this context with it.

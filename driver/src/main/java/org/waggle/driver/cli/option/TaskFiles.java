@@ -26,9 +26,9 @@ public record TaskFiles(LazySpark spark) {
      * @param model provides the tokenizer for length limits; null disables them
      */
     public TaskRecipe read(TaskRecipe recipe, @Nullable ModelSpec model, Environment environment) {
-        RequiredColumns needs =
+        RequiredColumns required =
                 RequiredColumns.of(recipe.task(), recipe.rewards()).with(environment);
-        return recipe.with(read(recipe.task(), model, needs, Optional.empty()));
+        return recipe.with(read(recipe.task(), model, required, Optional.empty()));
     }
 
     /**
@@ -36,12 +36,12 @@ public record TaskFiles(LazySpark spark) {
      *
      * @param snapshot where a run may have stored the task's rows
      */
-    public Task read(Task task, @Nullable ModelSpec model, RequiredColumns needs, Optional<Path> snapshot) {
+    public Task read(Task task, @Nullable ModelSpec model, RequiredColumns required, Optional<Path> snapshot) {
         if (!(DerivedTask.source(task) instanceof RowTask)) {
             return task;
         }
         Storage storage = new Storage(spark.context().hadoopConfiguration());
         Path folder = snapshot.filter(stored -> Datasets.areAt(storage, stored)).orElseGet(() -> spark.folder("task"));
-        return Datasets.opened(spark.context(), task, model, needs, folder, System.err::println);
+        return Datasets.opened(spark.context(), task, model, required, folder, System.err::println);
     }
 }

@@ -27,14 +27,14 @@ import org.waggle.driver.run.ArmRuns;
  */
 final class ArmRecipes implements ArmRuns.Arms {
     private final RecipeOptions options;
-    private final RunResolutionContext around;
+    private final RunResolutionContext context;
     private final Path folder;
     private final Map<String, Kept> recipes = new TreeMap<>();
 
     /** Creates the recipes of a comparison, to be stored in {@code folder}. */
-    ArmRecipes(RecipeOptions options, RunResolutionContext around, Path folder) {
+    ArmRecipes(RecipeOptions options, RunResolutionContext context, Path folder) {
         this.options = options;
-        this.around = around;
+        this.context = context;
         this.folder = folder;
     }
 
@@ -68,21 +68,21 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     /** Resolves and validates an arm's recipe, or loads the stored one if its input is unchanged. */
     private Recipe read(String name, RecipeText text, List<String> overrides) {
-        RawRecipe given = RecipeOptions.given(text, overrides, around);
+        RawRecipe given = RecipeOptions.readRaw(text, overrides, context);
         Recipe recipe = isKept(name, given.text())
-                ? options.stored(around.storage(), file(name))
-                : RecipeOptions.tried(text, overrides, around);
+                ? options.stored(context.storage(), file(name))
+                : RecipeOptions.tried(text, overrides, context);
         recipes.put(name, new Kept(recipe, given.text()));
         return recipe;
     }
 
     /** Stores the new or changed recipes. */
     void keep() {
-        Storage storage = around.storage();
+        Storage storage = context.storage();
         recipes.forEach((name, kept) -> {
             if (!isKept(name, kept.given())) {
                 storage.replace(file(name), bytes(options.write(kept.recipe())));
-                storage.replace(given(name), bytes(kept.given()));
+                storage.replace(rawRecipe(name), bytes(kept.given()));
             }
         });
     }
@@ -100,13 +100,13 @@ final class ArmRecipes implements ArmRuns.Arms {
 
     @Override
     public Recipe stored(RunFolder run) {
-        return options.stored(around.storage(), run.recipe());
+        return options.stored(context.storage(), run.recipe());
     }
 
     private boolean isKept(String name, String text) {
-        Storage storage = around.storage();
-        return storage.exists(given(name))
-                && new String(storage.read(given(name)), StandardCharsets.UTF_8).equals(text);
+        Storage storage = context.storage();
+        return storage.exists(rawRecipe(name))
+                && new String(storage.read(rawRecipe(name)), StandardCharsets.UTF_8).equals(text);
     }
 
     private Path file(String name) {
@@ -114,7 +114,7 @@ final class ArmRecipes implements ArmRuns.Arms {
     }
 
     /** Returns the file of the recipe before defaults were applied, which is written last. */
-    private Path given(String name) {
+    private Path rawRecipe(String name) {
         return new Path(folder, name + ".given.yaml");
     }
 

@@ -33,7 +33,7 @@ record RunLifecycle<R>(Launcher<R> launcher, SparkOptions spark, Duration grace)
         try (LazySpark cluster = spark.lazily(request.name())) {
             R recipe = request.resolve(cluster);
             RunFolder folder = run == null && request.takesFreeFolder() ? wanted.free(storage) : wanted;
-            RunFolder.refuseTaken(storage, folder.root());
+            RunFolder.requireUnused(storage, folder.root());
             request.validate();
             launch(cluster, recipe, folder, Lease::acquire, context -> request.create(context, recipe, folder));
         }

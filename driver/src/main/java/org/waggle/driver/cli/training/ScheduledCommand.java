@@ -78,10 +78,10 @@ public final class ScheduledCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         RecipeText text = RecipeText.of(recipe, spark.storage());
-        String name = RecipeOptions.given(text, recipes.overrides(), spark.surroundings())
+        String name = RecipeOptions.readRaw(text, recipes.overrides(), spark.resolutionContext())
                 .name();
         try (LazySpark cluster = spark.lazily(name)) {
-            return run(cluster, RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster)));
+            return run(cluster, RecipeOptions.tried(text, recipes.overrides(), spark.resolutionContext(cluster)));
         }
     }
 

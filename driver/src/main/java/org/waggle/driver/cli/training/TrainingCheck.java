@@ -27,13 +27,13 @@ record TrainingCheck(RecipeOptions recipes, SparkOptions spark, Launcher.CheckOp
     private static final String SOURCE = "the resolved recipe";
 
     void run(RecipeText text, List<String> overrides) {
-        RunResolutionContext resolution = spark.surroundings();
+        RunResolutionContext resolution = spark.resolutionContext();
         Storage storage = resolution.storage();
         Recipe read = RecipeOptions.tried(text, overrides, resolution);
         printRedacted(read);
-        PlacedRun placed = PlacedRun.promised(RunMemory.of(read, storage), spark.conf());
+        PlacedRun placed = PlacedRun.fromSettings(RunMemory.of(read, storage), spark.conf());
         System.out.print(Secrets.redact(resolution.decisions() + RunPlan.of(placed, storage)));
-        System.out.print(RunPlan.processor(read, storage));
+        System.out.print(RunPlan.hardwareChecks(read, storage));
         System.out.print(RunPlan.servers(read));
         tryData(read, storage);
         // Last, so that a cluster's recipe and data can be validated on any machine.

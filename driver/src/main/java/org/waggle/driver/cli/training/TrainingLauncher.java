@@ -90,13 +90,13 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
     @Override
     public Requirements requirements(RecipeText text, LazySpark cluster) {
-        Recipe recipe = RecipeOptions.tried(text, recipes.overrides(), spark.surroundings(cluster));
+        Recipe recipe = RecipeOptions.tried(text, recipes.overrides(), spark.resolutionContext(cluster));
         return new Requirements(recipe, Optional.of(RunMemory.of(recipe, storage)));
     }
 
     @Override
     public Function<JavaSparkContext, ArmRunner> arms(ComparisonInput input, ArmRuns.Target target, LazySpark cluster) {
-        ArmRecipes arms = new ArmRecipes(recipes, spark.surroundings(cluster), new Path(target.root(), "recipes"));
+        ArmRecipes arms = new ArmRecipes(recipes, spark.resolutionContext(cluster), new Path(target.root(), "recipes"));
         input.validate(arm -> arms.add(input, arm));
         return context -> {
             arms.keep();
@@ -116,7 +116,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         TrainingRequest(RecipeText text, List<String> overrides) {
             this.text = text;
             this.overrides = overrides;
-            this.given = RecipeOptions.given(text, overrides, spark.surroundings());
+            this.given = RecipeOptions.readRaw(text, overrides, spark.resolutionContext());
         }
 
         @Override
@@ -131,7 +131,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
 
         @Override
         public Recipe resolve(LazySpark cluster) {
-            return RecipeOptions.tried(text, overrides, spark.surroundings(cluster));
+            return RecipeOptions.tried(text, overrides, spark.resolutionContext(cluster));
         }
 
         @Override
@@ -140,7 +140,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
             // An unchanged recipe resumes on any machine with the defaults resolved at its first start. So does a run's
             // own recipe.yaml: it lacks the keys of later releases, which must not get today's defaults.
             if (folder.isOf(storage, this::isGiven)
-                    || isGiven(RecipeOptions.given(stored, List.of(), spark.surroundings())
+                    || isGiven(RecipeOptions.readRaw(stored, List.of(), spark.resolutionContext())
                             .text())) {
                 return recipes.stored(storage, folder.recipe(), ReplicasOverride.of(given));
             }
@@ -156,7 +156,7 @@ final class TrainingLauncher implements Launcher<Recipe> {
         public void create(JavaSparkContext context, Recipe recipe, RunFolder folder) {
             TrainingRun.prepare(context, recipe, folder.root(), recipes.write(recipe));
             new Storage(context.hadoopConfiguration())
-                    .replace(folder.given(), given.text().getBytes(StandardCharsets.UTF_8));
+                    .replace(folder.rawRecipe(), given.text().getBytes(StandardCharsets.UTF_8));
         }
     }
 }

@@ -25,14 +25,14 @@ import org.waggle.executor.task.Decontamination;
  * is in an n-gram that the problem also contains. The problem is contaminated if the covered fraction exceeds a
  * threshold.
  *
- * <p>N-grams are joined by hash. One that occurs in more than {@value #MOST_QUESTIONS} held-out questions is
+ * <p>N-grams are joined by hash. One that occurs in more than {@value #MAX_QUESTIONS} held-out questions is
  * boilerplate and is ignored, as are tokens that are in no other n-gram. Cost therefore grows with the number of texts
  * rather than of pairs, and problems that only share a template are kept.
  *
  * @param settings the n-gram size and the threshold
  */
 public record Contamination(Decontamination.NGrams settings) {
-    private static final int MOST_QUESTIONS = 10;
+    private static final int MAX_QUESTIONS = 10;
     private static final String QUESTIONS = "questions";
     private static final String COVERED = "covered";
     private static final String LENGTH = "length";
@@ -47,36 +47,36 @@ public record Contamination(Decontamination.NGrams settings) {
     public Dataset<Row> marked(Dataset<Row> rows, Dataset<Row> heldOut) {
         Dataset<Row> named =
                 rows.withColumn(RowGrams.PROBLEM, xxhash64(col(ValidatedRows.QUESTION), col(ValidatedRows.CONTENT)));
-        Dataset<Row> leaked = leaked(named, telling(heldOut)).withColumn(LEAKED, lit(true));
-        Column isLeaked = col(ValidatedRows.FATE)
+        Dataset<Row> leaked = leaked(named, distinctiveGrams(heldOut)).withColumn(LEAKED, lit(true));
+        Column isLeaked = col(ValidatedRows.STATUS)
                 .isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name())
                 .and(col(LEAKED));
         return named.join(leaked, new String[] {RowGrams.PROBLEM}, "left")
                 .withColumn(
-                        ValidatedRows.FATE,
-                        when(isLeaked, lit(RowStatus.CONTAMINATED.name())).otherwise(col(ValidatedRows.FATE)))
+                        ValidatedRows.STATUS,
+                        when(isLeaked, lit(RowStatus.CONTAMINATED.name())).otherwise(col(ValidatedRows.STATUS)))
                 .drop(RowGrams.PROBLEM, LEAKED);
     }
 
     /** Returns the questions' n-grams, excluding boilerplate. */
-    private Dataset<Row> telling(Dataset<Row> heldOut) {
+    private Dataset<Row> distinctiveGrams(Dataset<Row> heldOut) {
         Dataset<Row> all = heldOut.flatMap(new RowGrams.OfQuestion(grams()), Encoders.row(RowGrams.OfQuestion.SCHEMA))
                 .distinct();
         Dataset<Row> common = all.groupBy(RowGrams.GRAM)
-                .agg(count_distinct(col(RowGrams.ASKED)).as(QUESTIONS))
-                .where(col(QUESTIONS).gt(MOST_QUESTIONS));
+                .agg(count_distinct(col(RowGrams.QUESTION_HASH)).as(QUESTIONS))
+                .where(col(QUESTIONS).gt(MAX_QUESTIONS));
         return all.join(common, new String[] {RowGrams.GRAM}, "left_anti");
     }
 
     /** Returns the ids of the problems that cover too much of any question. */
     private Dataset<Row> leaked(Dataset<Row> rows, Dataset<Row> telling) {
-        Dataset<Row> lengths = telling.groupBy(RowGrams.ASKED).agg(tokens().as(LENGTH));
-        return rows.where(col(ValidatedRows.FATE).isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name()))
+        Dataset<Row> lengths = telling.groupBy(RowGrams.QUESTION_HASH).agg(tokens().as(LENGTH));
+        return rows.where(col(ValidatedRows.STATUS).isin(RowStatus.TRAIN.name(), RowStatus.NEGATIVE.name()))
                 .flatMap(new RowGrams.OfProblem(grams()), Encoders.row(RowGrams.OfProblem.SCHEMA))
                 .join(telling, RowGrams.GRAM)
-                .groupBy(RowGrams.PROBLEM, RowGrams.ASKED)
+                .groupBy(RowGrams.PROBLEM, RowGrams.QUESTION_HASH)
                 .agg(tokens().as(COVERED))
-                .join(lengths, RowGrams.ASKED)
+                .join(lengths, RowGrams.QUESTION_HASH)
                 .where(col(COVERED).divide(col(LENGTH)).gt(settings.share()))
                 .select(RowGrams.PROBLEM)
                 .distinct();
@@ -85,7 +85,7 @@ public record Contamination(Decontamination.NGrams settings) {
     /** Returns an aggregate that counts the distinct token positions covered by a group's n-grams. */
     private Column tokens() {
         Column lying =
-                transform(collect_set(col(RowGrams.PLACE)), first -> sequence(first, first.plus(settings.n() - 1)));
+                transform(collect_set(col(RowGrams.POSITION)), first -> sequence(first, first.plus(settings.n() - 1)));
         return size(array_distinct(flatten(lying)));
     }
 

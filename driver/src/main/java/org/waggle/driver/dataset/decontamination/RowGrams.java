@@ -21,10 +21,10 @@ final class RowGrams {
     static final String GRAM = "gram";
 
     /** Position of the n-gram's first token in its question. */
-    static final String PLACE = "place";
+    static final String POSITION = "place";
 
     /** Fingerprint of the question that contains the n-gram. */
-    static final String ASKED = "asked";
+    static final String QUESTION_HASH = "asked";
 
     /** Hash of the problem that contains the n-gram. */
     static final String PROBLEM = "problem";
@@ -34,15 +34,15 @@ final class RowGrams {
     /** Emits the n-grams of a row's question, which in a conversation is the last user message. */
     record OfQuestion(NGrams grams) implements FlatMapFunction<Row, Row> {
         static final StructType SCHEMA = new StructType()
-                .add(ASKED, DataTypes.BinaryType)
+                .add(QUESTION_HASH, DataTypes.BinaryType)
                 .add(GRAM, DataTypes.LongType)
-                .add(PLACE, DataTypes.IntegerType);
+                .add(POSITION, DataTypes.IntegerType);
 
         @Override
         public Iterator<Row> call(Row row) {
             List<Long> found = grams.ofQuestion(ValidatedRows.problem(row).prompt());
             return IntStream.range(0, found.size())
-                    .mapToObj(place -> RowFactory.create(row.getAs(ValidatedRows.QUESTION), found.get(place), place))
+                    .mapToObj(index -> RowFactory.create(row.getAs(ValidatedRows.QUESTION), found.get(index), index))
                     .iterator();
         }
     }
@@ -52,7 +52,7 @@ final class RowGrams {
         static final StructType SCHEMA =
                 new StructType().add(PROBLEM, DataTypes.LongType).add(GRAM, DataTypes.LongType);
 
-        private static final List<String> REPLIES = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
+        private static final List<String> COMPLETION_COLUMNS = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
         @Override
         public Iterator<Row> call(Row row) {
@@ -60,7 +60,7 @@ final class RowGrams {
             Stream<String> others = Stream.of(
                             RowMessages.contents(problem.chat()).stream(),
                             Stream.of(problem.answer()),
-                            REPLIES.stream().map(problem.extra()::get).filter(Objects::nonNull))
+                            COMPLETION_COLUMNS.stream().map(problem.extra()::get).filter(Objects::nonNull))
                     .flatMap(texts -> texts);
             long name = row.getAs(PROBLEM);
             return Stream.concat(

@@ -39,7 +39,7 @@ record ImplicitPrompt(String text, String chosen, String rejected) {
         String better = RowValues.text(row, chosen);
         String worse = RowValues.text(row, rejected);
         requireDifferent(better.equals(worse), chosen, rejected);
-        int shared = cut(better, worse);
+        int shared = promptLength(better, worse);
         if (better.substring(0, shared).isBlank()) {
             throw new BadRow(NONE, chosen, rejected);
         }
@@ -49,7 +49,7 @@ record ImplicitPrompt(String text, String chosen, String rejected) {
     /**
      * Returns the prompt's length. If one text is a prefix of the other, its last character stays in the completion.
      */
-    static int cut(String better, String worse) {
+    static int promptLength(String better, String worse) {
         int shorter = Math.min(better.length(), worse.length());
         int last = 0;
         int next = 0;

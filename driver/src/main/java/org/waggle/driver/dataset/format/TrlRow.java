@@ -30,7 +30,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
     /** Reads a prompt for sampling, including a final assistant turn. */
     public static TrlRow ofPrompt(RowTask settings, JsonNode json) throws BadRow {
         RoleValues row = new RoleValues(settings, json);
-        return settings.hasSharedBeginnings() ? ofPair(settings, json) : of(row, prompt(row), Map.of());
+        return settings.hasImplicitPrompt() ? ofPair(settings, json) : of(row, prompt(row), Map.of());
     }
 
     /** Reads an SFT example. Without a completion column, a conversation is split before its last assistant turn. */
@@ -50,10 +50,10 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
         RoleValues row = new RoleValues(settings, json);
         JsonNode chosen = value(row, RowTask.CHOSEN);
         JsonNode rejected = value(row, RowTask.REJECTED);
-        int shared = settings.hasSharedBeginnings() ? shared(chosen, rejected) : 0;
+        int shared = settings.hasImplicitPrompt() ? shared(chosen, rejected) : 0;
         return of(
                 row,
-                settings.hasSharedBeginnings() ? slice(chosen, 0, shared) : prompt(row),
+                settings.hasImplicitPrompt() ? slice(chosen, 0, shared) : prompt(row),
                 Map.of(
                         RowTask.CHOSEN,
                         slice(chosen, shared, length(chosen)),
@@ -97,7 +97,7 @@ public record TrlRow(JsonNode prompt, SortedMap<String, JsonNode> completions, O
     /** Each side keeps at least its last message or character. */
     private static int shared(JsonNode chosen, JsonNode rejected) {
         if (chosen.isTextual()) {
-            return ImplicitPrompt.cut(chosen.asText(), rejected.asText());
+            return ImplicitPrompt.promptLength(chosen.asText(), rejected.asText());
         }
         return (int) IntStream.range(0, Math.min(chosen.size(), rejected.size()) - 1)
                 .takeWhile(i -> chosen.get(i).equals(rejected.get(i)))

@@ -87,8 +87,8 @@ record NewFiles(NewDataRecipe rule, Instant now) {
         return values.getOrDefault(file, "");
     }
 
-    private Watermark kept(Optional<Watermark> watermark, String beginning) {
-        return watermark.orElseGet(() -> new Watermark(by(), beginning, new TreeSet<>()));
+    private Watermark kept(Optional<Watermark> watermark, String prefix) {
+        return watermark.orElseGet(() -> new Watermark(by(), prefix, new TreeSet<>()));
     }
 
     private static String value(String name, FileStatus file) {

@@ -32,7 +32,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
     private static final Pattern DECLARED = Pattern.compile("\\A\"?(?i:sep)=([^\"\\r\\n])\"?\\1*+(?:\\r\\n|\\r|\\n)");
     private static final Pattern WINDOWS = Pattern.compile("[^\\r\\n]*+\\r\\n");
     private static final int BUFFER = 1 << 20;
-    private static final int MOST_COLUMNS = 20_480;
+    private static final int MAX_COLUMNS = 20_480;
 
     /**
      * Detects a file's dialect.
@@ -130,7 +130,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
 
     /** Starts parsing a whole file. */
     CsvParser parser(Reader file) {
-        return parser(file, BUFFER, MOST_COLUMNS);
+        return parser(file, BUFFER, MAX_COLUMNS);
     }
 
     /** Starts parsing a short string. */
@@ -139,7 +139,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
     }
 
     /** Starts a parser with Spark's settings, except that quoting follows this dialect (RFC 4180 by default). */
-    private CsvParser parser(Reader text, int buffer, int mostColumns) {
+    private CsvParser parser(Reader text, int buffer, int maxColumns) {
         CsvParserSettings settings = new CsvParserSettings();
         settings.getFormat().setDelimiter(separator);
         settings.getFormat().setQuoteEscape(escape);
@@ -151,7 +151,7 @@ record CsvDialect(String separator, char escape, int above, boolean isPadded, bo
         settings.setIgnoreTrailingWhitespaces(false);
         settings.setReadInputOnSeparateThread(false);
         settings.setSkipEmptyLines(false);
-        settings.setMaxColumns(mostColumns);
+        settings.setMaxColumns(maxColumns);
         settings.setMaxCharsPerColumn(-1);
         settings.setUnescapedQuoteHandling(UnescapedQuoteHandling.STOP_AT_DELIMITER);
         settings.setErrorContentLength(0);

@@ -10,7 +10,7 @@ final class FileFormatCheck {
     /** The error for an undecodable row in an otherwise valid UTF-8 file. */
     static final String NOT_UTF8 = "it is not UTF-8 (save the file as UTF-8)";
 
-    private static final Map<String, String> BEGINNINGS = Map.of(
+    private static final Map<String, String> MAGIC_PREFIXES = Map.of(
             "PK\u0003\u0004", "it is a ZIP archive or a workbook (unpack it, or save it as text)",
             "PAR1", "it is Parquet (see format)");
     private static final Map<String, String> PLACEHOLDERS = Map.of(
@@ -27,7 +27,7 @@ final class FileFormatCheck {
      * character decodes; otherwise just some rows are corrupt.
      */
     static void refuse(Path file, String head) {
-        refuse(file, head, BEGINNINGS);
+        refuse(file, head, MAGIC_PREFIXES);
         refusePlaceholder(file, head);
         int first = head.indexOf(DataText.UNDECODABLE);
         if (first >= 0 && head.chars().allMatch(letter -> letter <= 0x7F || letter == DataText.UNDECODABLE)) {
@@ -45,15 +45,15 @@ final class FileFormatCheck {
     }
 
     private static void refuse(Path file, String head, Map<String, String> reasons) {
-        reasons.forEach((beginning, reason) -> {
-            if (head.startsWith(beginning)) {
+        reasons.forEach((prefix, reason) -> {
+            if (head.startsWith(prefix)) {
                 throw RunException.input("Cannot read data %s: %s", Storage.shown(file), reason);
             }
         });
     }
 
-    private static String around(String head, int place) {
-        String near = head.substring(Math.max(0, place - SHOWN), Math.min(head.length(), place + SHOWN));
+    private static String around(String head, int index) {
+        String near = head.substring(Math.max(0, index - SHOWN), Math.min(head.length(), index + SHOWN));
         String shown = near.replace(DataText.UNDECODABLE, '\uFFFD').replaceAll("\\p{Cntrl}++", " ");
         return shown.strip();
     }

@@ -24,20 +24,20 @@ public record FilePart(String file, long start, long length, long fileLength) im
     /**
      * Splits files into parts and packs them into tasks of similar size, as Spark does.
      *
-     * @param mostBytes the maximum bytes per task
+     * @param maxBytes the maximum bytes per task
      * @param cores the number of concurrent tasks
      * @return the parts of each task
      */
-    public static List<List<FilePart>> dealt(List<FileStatus> files, long mostBytes, int cores) {
+    public static List<List<FilePart>> partition(List<FileStatus> files, long maxBytes, int cores) {
         long all = files.stream().mapToLong(file -> file.getLen() + OPENING).sum();
-        long most = Math.min(mostBytes, Math.max(OPENING, all / cores));
+        long max = Math.min(maxBytes, Math.max(OPENING, all / cores));
         List<FilePart> parts = new ArrayList<>();
-        files.forEach(file -> parts.addAll(cut(file, most)));
+        files.forEach(file -> parts.addAll(split(file, max)));
         parts.sort(Comparator.comparingLong(FilePart::length).reversed());
         List<List<FilePart>> tasks = new ArrayList<>();
-        long taken = most;
+        long taken = max;
         for (FilePart part : parts) {
-            if (taken + part.length > most) {
+            if (taken + part.length > max) {
                 tasks.add(new ArrayList<>());
                 taken = 0;
             }
@@ -47,12 +47,12 @@ public record FilePart(String file, long start, long length, long fileLength) im
         return tasks;
     }
 
-    /** Splits a file into parts of at most {@code most} bytes; an empty file has none. */
-    public static List<FilePart> cut(FileStatus file, long most) {
+    /** Splits a file into parts of at most {@code max} bytes; an empty file has none. */
+    public static List<FilePart> split(FileStatus file, long max) {
         String uri = file.getPath().toUri().toString();
         List<FilePart> parts = new ArrayList<>();
-        for (long start = 0; start < file.getLen(); start += most) {
-            parts.add(new FilePart(uri, start, Math.min(most, file.getLen() - start), file.getLen()));
+        for (long start = 0; start < file.getLen(); start += max) {
+            parts.add(new FilePart(uri, start, Math.min(max, file.getLen() - start), file.getLen()));
         }
         return parts;
     }

@@ -55,7 +55,7 @@ final class JsonObjectReader implements DataRecord.Reader {
         } catch (JsonProcessingException e) {
             throw new IOException(
                     "line %d cannot be read as JSON (%s)"
-                            .formatted(e.getLocation().getLineNr(), LineDecoder.said(e)),
+                            .formatted(e.getLocation().getLineNr(), LineDecoder.errorMessage(e)),
                     e);
         }
     }

@@ -81,7 +81,7 @@ public record LineDecoder(DataFormat format) implements RowDecoder {
             if (new String(line, UTF_8).stripTrailing().endsWith("},")) {
                 throw new BadRow("it ends in a comma (must be JSON alone, or a list of objects in brackets)");
             }
-            throw new BadRow("it cannot be read as JSON (%s)", said(e));
+            throw new BadRow("it cannot be read as JSON (%s)", errorMessage(e));
         } catch (IOException e) {
             throw new BadRow(FileFormatCheck.NOT_UTF8);
         }
@@ -92,9 +92,9 @@ public record LineDecoder(DataFormat format) implements RowDecoder {
     }
 
     /** Returns Jackson's error message without the source location. */
-    public static String said(JsonProcessingException e) {
-        String said = e.getOriginalMessage().lines().findFirst().orElse("");
-        int source = said.indexOf(" (start marker at [Source");
-        return source < 0 ? said : said.substring(0, source) + ")";
+    public static String errorMessage(JsonProcessingException e) {
+        String text = e.getOriginalMessage().lines().findFirst().orElse("");
+        int source = text.indexOf(" (start marker at [Source");
+        return source < 0 ? text : text.substring(0, source) + ")";
     }
 }

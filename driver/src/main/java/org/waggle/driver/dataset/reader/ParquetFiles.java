@@ -61,20 +61,20 @@ public record ParquetFiles(SparkSession spark, List<FileStatus> files) {
      *
      * @throws RunException if one is too large for the heap
      */
-    public void requireRoom(Collection<StructField> columns) {
+    public void requireFits(Collection<StructField> columns) {
         Set<String> names = columns.stream().map(StructField::name).collect(Collectors.toSet());
         long heap = spark.sparkContext().isLocal()
                 ? Runtime.getRuntime().maxMemory()
                 : spark.sparkContext().getConf().getSizeAsMb("spark.executor.memory", "1g") << 20;
-        Optional<String> objection = files.parallelStream()
-                .flatMap(file -> objection(file.getPath(), names, heap / HEAP_PER_PAGE).stream())
+        Optional<String> error = files.parallelStream()
+                .flatMap(file -> findError(file.getPath(), names, heap / HEAP_PER_PAGE).stream())
                 .findFirst();
-        if (objection.isPresent()) {
-            throw RunException.input("%s", objection.get());
+        if (error.isPresent()) {
+            throw RunException.input("%s", error.get());
         }
     }
 
-    private Optional<String> objection(Path file, Set<String> names, long limit) {
+    private Optional<String> findError(Path file, Set<String> names, long limit) {
         return footer(file).getBlocks().stream()
                 .flatMap(block -> block.getColumns().stream())
                 .filter(chunk -> names.contains(chunk.getPath().toArray()[0]))

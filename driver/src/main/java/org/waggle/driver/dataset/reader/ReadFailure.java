@@ -40,7 +40,7 @@ public final class ReadFailure {
             }
             if (OF_FILES.matcher(condition(cause)).matches()) {
                 return new RunException(
-                        FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, said(cause)), failure);
+                        FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, errorMessage(cause)), failure);
             }
         }
         return failure instanceof RuntimeException runtime ? runtime : new IllegalStateException(failure);
@@ -59,7 +59,7 @@ public final class ReadFailure {
     }
 
     /** Returns the first line of Spark's message, without the error class and SQLSTATE. */
-    public static String said(Throwable cause) {
+    public static String errorMessage(Throwable cause) {
         String message = String.valueOf(cause.getMessage())
                 .lines()
                 .filter(Predicate.not(String::isBlank))

@@ -52,7 +52,7 @@ public final class RowLocation {
     /** Returns the current row's location, such as {@code data/train.jsonl line 12}. */
     public String of(Row row) {
         if (file.isEmpty()) {
-            return "a row with " + beginning(row);
+            return "a row with " + excerpt(row);
         }
         Path path = new Path(URI.create(file));
         Long number = row.getAs(RowColumns.ROW);
@@ -73,7 +73,7 @@ public final class RowLocation {
     }
 
     /** Returns the start of a table row's values, because such rows have no numbers. */
-    private static String beginning(Row row) {
+    private static String excerpt(Row row) {
         String values = IntStream.range(0, row.size())
                 .filter(i -> row.get(i) instanceof String text && !text.isEmpty() && !text.equals(ColumnText.OVERSIZED))
                 .mapToObj(i -> "%s '%s'".formatted(row.schema().fieldNames()[i], OneLine.of(row.get(i))))

@@ -19,7 +19,7 @@ import org.waggle.driver.dataset.validation.ValidatedRows;
 
 /** The files of one bucket, at most one for each split, and counts of all rows. */
 final class BucketFiles implements AutoCloseable {
-    static final String FATE = "fate";
+    static final String STATUS = "fate";
     static final String FILE = "file";
     static final String ROWS = "rows";
     static final String BYTES = "bytes";
@@ -43,8 +43,8 @@ final class BucketFiles implements AutoCloseable {
      * Schema of a bucket's summary. Each row status has one entry with its file name (empty if none), row count and
      * file size; invalid rows have one entry per reason. Further entries count each column's missing values.
      */
-    static final StructType TOLD = new StructType()
-            .add(FATE, DataTypes.StringType)
+    static final StructType SUMMARY_SCHEMA = new StructType()
+            .add(STATUS, DataTypes.StringType)
             .add(FILE, DataTypes.StringType)
             .add(ROWS, DataTypes.LongType)
             .add(BYTES, DataTypes.LongType)
@@ -68,19 +68,19 @@ final class BucketFiles implements AutoCloseable {
         this.folder = folder;
     }
 
-    void add(RowStatus fate, Row row) throws IOException {
-        if (fate == RowStatus.INVALID) {
+    void add(RowStatus status, Row row) throws IOException {
+        if (status == RowStatus.INVALID) {
             reasons.add(row.getAs(ValidatedRows.REASON), row.getAs(ValidatedRows.EXAMPLE));
             return;
         }
-        counts.merge(fate, 1L, Long::sum);
-        if (fate.isKept()) {
+        counts.merge(status, 1L, Long::sum);
+        if (status.isKept()) {
             row.<String>getAs(ValidatedRows.ABSENT).lines().forEach(column -> absent.merge(column, 1L, Long::sum));
-            SplitFile file = files.get(fate);
+            SplitFile file = files.get(status);
             if (file == null) {
                 file = new SplitFile(
-                        ProblemFile.create(storage, path(fate, row.getAs(ValidatedRows.BUCKET))), packers.get(fate));
-                files.put(fate, file);
+                        ProblemFile.create(storage, path(status, row.getAs(ValidatedRows.BUCKET))), packers.get(status));
+                files.put(status, file);
             }
             file.add(ValidatedRows.problem(row));
         }
@@ -88,20 +88,20 @@ final class BucketFiles implements AutoCloseable {
 
     /** Finishes the files and returns the bucket's summary. */
     List<Row> finish() throws IOException {
-        List<Row> told = new ArrayList<>();
+        List<Row> summaries = new ArrayList<>();
         for (Map.Entry<RowStatus, Long> count : counts.entrySet()) {
-            RowStatus fate = count.getKey();
-            SplitFile file = files.get(fate);
-            told.add(
+            RowStatus status = count.getKey();
+            SplitFile file = files.get(status);
+            summaries.add(
                     file == null
-                            ? RowFactory.create(fate.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L)
-                            : file.finish(fate, count.getValue()));
+                            ? RowFactory.create(status.name(), "", count.getValue(), 0L, "", "", null, 0L, 0L)
+                            : file.finish(status, count.getValue()));
         }
-        absent.forEach((column, rows) -> told.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
-        reasons.told()
-                .forEach(reason -> told.add(RowFactory.create(
+        absent.forEach((column, rows) -> summaries.add(RowFactory.create("", "", rows, 0L, column, "", null, 0L, 0L)));
+        reasons.mostCommon()
+                .forEach(reason -> summaries.add(RowFactory.create(
                         RowStatus.INVALID.name(), "", reason.rows(), 0L, "", reason.text(), reason.example(), 0L, 0L)));
-        return told;
+        return summaries;
     }
 
     @Override

@@ -25,12 +25,12 @@ record BucketWriter(SerializableStorage hadoop, String folder, boolean deduplica
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        DuplicateDetector neighbours = new DuplicateDetector();
+        DuplicateDetector duplicates = new DuplicateDetector();
         try (BucketFiles files = new BucketFiles(hadoop.open(), new Path(folder), packers)) {
             while (rows.hasNext()) {
                 Row row = rows.next();
                 requireOwnBucket(row);
-                files.add(deduplicates ? neighbours.fate(row) : ValidatedRows.fate(row), row);
+                files.add(deduplicates ? duplicates.status(row) : ValidatedRows.status(row), row);
             }
             return files.finish().iterator();
         } catch (IOException e) {

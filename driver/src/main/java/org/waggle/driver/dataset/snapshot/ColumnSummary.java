@@ -19,7 +19,7 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
 /** Describes the format of a dataset and the role of each of its columns. */
-record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
+record ColumnSummary(RowTask settings, RequiredColumns required, Schema schema) {
     List<String> lines(RowContent content) {
         Set<String> passedOn = Set.copyOf(sourceColumns().names());
         Map<String, List<String>> roles = new TreeMap<>();
@@ -50,7 +50,7 @@ record ColumnSummary(RowTask settings, RequiredColumns needs, Schema schema) {
     }
 
     SourceColumns sourceColumns() {
-        List<String> names = new ReservedValues(settings, needs).sourceColumns(schema.names());
+        List<String> names = new ReservedValues(settings, required).sourceColumns(schema.names());
         boolean isCsv = settings instanceof Dataset files && files.format() == DataFormat.CSV;
         return new SourceColumns(
                 names, isCsv ? names.stream().filter(schema::isScalar).toList() : List.of());

@@ -29,10 +29,10 @@ public final class DataCounts {
     public static String of(Map<RowStatus, Long> counts) {
         long rows = counts.values().stream().mapToLong(Long::longValue).sum();
         List<String> parts = new ArrayList<>();
-        for (RowStatus fate : RowStatus.values()) {
-            long count = counts.getOrDefault(fate, 0L);
-            if (count > 0 || fate == RowStatus.TRAIN || fate == RowStatus.HELD_OUT) {
-                parts.add("%,d %s".formatted(count, fate.text()));
+        for (RowStatus status : RowStatus.values()) {
+            long count = counts.getOrDefault(status, 0L);
+            if (count > 0 || status == RowStatus.TRAIN || status == RowStatus.HELD_OUT) {
+                parts.add("%,d %s".formatted(count, status.text()));
             }
         }
         return "%,d rows: %s".formatted(rows, String.join(", ", parts));

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts invalid rows by reason, and keeps an example for each of the most common reasons. */
 final class DropReasons {
-    private static final int MOST_TOLD = 3;
-    private static final int MOST_KEPT = 1000;
+    private static final int MAX_REPORTED = 3;
+    private static final int MAX_KEPT = 1000;
     private static final String OTHERS = "other reasons";
 
     private final Map<String, Reason> reasons = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class DropReasons {
 
     /** Counts a row. */
     void add(String text, @Nullable Row example) {
-        add(new Reason(reasons.size() < MOST_KEPT || reasons.containsKey(text) ? text : OTHERS, 1, example));
+        add(new Reason(reasons.size() < MAX_KEPT || reasons.containsKey(text) ? text : OTHERS, 1, example));
     }
 
     private void add(Reason reason) {
@@ -38,17 +38,17 @@ final class DropReasons {
     }
 
     /** Returns the most common reasons, plus one entry that totals any others. */
-    List<Reason> told() {
+    List<Reason> mostCommon() {
         List<Reason> sorted = new ArrayList<>(reasons.values());
         sorted.sort(Comparator.comparingLong(Reason::rows).reversed().thenComparing(Reason::text));
-        if (sorted.size() <= MOST_TOLD) {
+        if (sorted.size() <= MAX_REPORTED) {
             return sorted;
         }
-        List<Reason> told = new ArrayList<>(sorted.subList(0, MOST_TOLD));
-        long others = sorted.subList(MOST_TOLD, sorted.size()).stream()
+        List<Reason> reported = new ArrayList<>(sorted.subList(0, MAX_REPORTED));
+        long others = sorted.subList(MAX_REPORTED, sorted.size()).stream()
                 .mapToLong(Reason::rows)
                 .sum();
-        told.add(new Reason(OTHERS, others, null));
-        return told;
+        reported.add(new Reason(OTHERS, others, null));
+        return reported;
     }
 }

@@ -15,15 +15,15 @@ final class DuplicateDetector {
     private boolean heldOut;
 
     /** Returns the next row's status after deduplication. */
-    RowStatus fate(Row row) {
-        RowStatus fate = ValidatedRows.fate(row);
-        if (!fate.isKept() && fate != RowStatus.CONTAMINATED) {
-            return fate;
+    RowStatus status(Row row) {
+        RowStatus status = ValidatedRows.status(row);
+        if (!status.isKept() && status != RowStatus.CONTAMINATED) {
+            return status;
         }
         byte[] nextQuestion = row.getAs(ValidatedRows.QUESTION);
         byte[] nextContent = row.getAs(ValidatedRows.CONTENT);
         if (Arrays.equals(question, nextQuestion)) {
-            if (heldOut && fate != RowStatus.HELD_OUT) {
+            if (heldOut && status != RowStatus.HELD_OUT) {
                 return RowStatus.IN_HELD_OUT;
             }
             if (Arrays.equals(content, nextContent)) {
@@ -32,7 +32,7 @@ final class DuplicateDetector {
         }
         question = nextQuestion;
         content = nextContent;
-        heldOut = fate == RowStatus.HELD_OUT;
-        return fate;
+        heldOut = status == RowStatus.HELD_OUT;
+        return status;
     }
 }

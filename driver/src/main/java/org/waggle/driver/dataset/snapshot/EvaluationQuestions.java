@@ -30,7 +30,7 @@ record EvaluationQuestions(Snapshot snapshot) {
      * @param benchmarks path of the benchmark files; empty for none
      */
     Dataset<Row> rows(String benchmarks) {
-        Task measured = snapshot.needs().measured();
+        Task measured = snapshot.required().measured();
         Dataset<Row> rows = measured == null || DerivedTask.source(measured) instanceof RowTask
                 ? snapshot.session().createDataset(List.of(), Encoders.row(ValidatedRows.SCHEMA))
                 : heldOut(measured);
@@ -44,19 +44,19 @@ record EvaluationQuestions(Snapshot snapshot) {
     }
 
     private Dataset<Row> files(String path) {
-        FileSchemaInference look = new FileSchemaInference(snapshot.storage(), path);
-        DataFormat format = look.format();
+        FileSchemaInference inference = new FileSchemaInference(snapshot.storage(), path);
+        DataFormat format = inference.format();
         RowTask settings = new org.waggle.executor.task.Dataset(
                 path,
                 format,
-                questionOnly(look.columns(format)),
+                questionOnly(inference.columns(format)),
                 Map.of(),
                 new HeldOut.Share(0),
                 Integer.MAX_VALUE,
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);
-        return questions.examined(new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
+        return questions.validatedRows(new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
     }
 
     /** A training row that quotes a question leaks it, with or without the benchmark's passage and choices. */

@@ -16,9 +16,9 @@ import org.waggle.executor.tokenizer.Truncation;
 /**
  * Describes what the length limits did to a dataset.
  *
- * @param told rows of {@link BucketFiles#TOLD}
+ * @param summaries rows of {@link BucketFiles#SUMMARY_SCHEMA}
  */
-record LengthSummary(RowTask settings, RequiredColumns needs, ModelSpec model, List<Row> told) {
+record LengthSummary(RowTask settings, RequiredColumns required, ModelSpec model, List<Row> summaries) {
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -27,15 +27,15 @@ record LengthSummary(RowTask settings, RequiredColumns needs, ModelSpec model, L
         if (sum(RowStatus.TOO_LONG, BucketFiles.ROWS) + sum(RowStatus.UNTRAINED, BucketFiles.ROWS) > 0
                 || (sum(RowStatus.TRAIN, BucketFiles.ROWS) > 0 && sum(RowStatus.TRAIN, BucketFiles.EXAMPLES) == 0)) {
             lines.add(SnapshotManifest.LENGTH_LIMITS
-                    + DataRules.of(settings, needs, model).lengthLimits());
+                    + DataRules.of(settings, required, model).lengthLimits());
         }
         return lines;
     }
 
-    private void addSplit(List<String> lines, RowStatus fate, Split split, String name) {
-        long rows = sum(fate, BucketFiles.ROWS);
-        long truncated = sum(fate, BucketFiles.TRUNCATED);
-        boolean isPacked = needs.reply() && settings.preprocessing().packingOf(split) != Packing.NONE;
+    private void addSplit(List<String> lines, RowStatus status, Split split, String name) {
+        long rows = sum(status, BucketFiles.ROWS);
+        long truncated = sum(status, BucketFiles.TRUNCATED);
+        boolean isPacked = required.reply() && settings.preprocessing().packingOf(split) != Packing.NONE;
         if (truncated > 0) {
             String end = settings.truncate() == Truncation.KEEP_END && !isPacked ? "last" : "first";
             lines.add("truncated: %,d of %,d %s rows, to their %s %,d tokens%s"
@@ -49,7 +49,7 @@ record LengthSummary(RowTask settings, RequiredColumns needs, ModelSpec model, L
         }
         if (isPacked && rows > 0) {
             lines.add("packed: %,d %s rows into %,d examples of at most %,d tokens"
-                    .formatted(rows, name, sum(fate, BucketFiles.EXAMPLES), settings.maxTokens()));
+                    .formatted(rows, name, sum(status, BucketFiles.EXAMPLES), settings.maxTokens()));
         }
     }
 
@@ -59,9 +59,9 @@ record LengthSummary(RowTask settings, RequiredColumns needs, ModelSpec model, L
                 : "";
     }
 
-    private long sum(RowStatus fate, String column) {
-        return told.stream()
-                .filter(row -> fate.name().equals(row.getAs(BucketFiles.FATE)))
+    private long sum(RowStatus status, String column) {
+        return summaries.stream()
+                .filter(row -> status.name().equals(row.getAs(BucketFiles.STATUS)))
                 .mapToLong(row -> row.<Long>getAs(column))
                 .sum();
     }

@@ -10,17 +10,17 @@ import org.waggle.common.data.Problem;
 
 /** A per-JVM LRU cache of snapshot row groups, bounded in bytes. */
 final class ProblemCache {
-    private static final long MOST_BYTES = 128L << 20;
-    private static final int MOST_READERS = 4096;
-    private static final ProblemCache SHARED = new ProblemCache(MOST_BYTES);
+    private static final long MAX_BYTES = 128L << 20;
+    private static final int MAX_READERS = 4096;
+    private static final ProblemCache SHARED = new ProblemCache(MAX_BYTES);
 
-    private final long mostBytes;
+    private final long maxBytes;
     private final Map<String, ProblemReader> readers = new ConcurrentHashMap<>();
     private final Map<Key, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
-    ProblemCache(long mostBytes) {
-        this.mostBytes = mostBytes;
+    ProblemCache(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** The cache of this JVM. */
@@ -35,11 +35,11 @@ final class ProblemCache {
      * @param open opens the file if no reader is cached
      */
     Problem problem(String file, long row, Supplier<ProblemReader> open) {
-        if (readers.size() > MOST_READERS) {
+        if (readers.size() > MAX_READERS) {
             readers.clear();
         }
         ProblemReader reader = readers.computeIfAbsent(file, key -> open.get());
-        ProblemReader.Place place = reader.place(row);
+        ProblemReader.Location place = reader.locate(row);
         return block(new Key(file, place.group()), reader).get(place.row());
     }
 
@@ -62,7 +62,7 @@ final class ProblemCache {
 
     private void forgetEldest() {
         Iterator<Block> eldest = blocks.values().iterator();
-        while (bytes > mostBytes && blocks.size() > 1) {
+        while (bytes > maxBytes && blocks.size() > 1) {
             bytes -= eldest.next().bytes();
             eldest.remove();
         }

@@ -31,12 +31,12 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
     }
 
     /** Locates a row by its zero-based index in the file. */
-    Place place(long row) {
+    Location locate(long row) {
         long left = row;
         List<BlockMetaData> groups = footer.getBlocks();
         for (int group = 0; group < groups.size(); group++) {
             if (left < groups.get(group).getRowCount()) {
-                return new Place(group, (int) left);
+                return new Location(group, (int) left);
             }
             left -= groups.get(group).getRowCount();
         }
@@ -78,5 +78,5 @@ record ProblemReader(Storage storage, Path path, ParquetMetadata footer) {
     }
 
     /** A row's location: the index of its row group, and its index within that group. */
-    record Place(int group, int row) {}
+    record Location(int group, int row) {}
 }

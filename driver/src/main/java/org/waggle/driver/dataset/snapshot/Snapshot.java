@@ -56,20 +56,20 @@ import org.waggle.executor.task.RowTask;
  *
  * @param settings the recipe's task settings
  * @param model the model whose tokenizer measures lengths, or null to skip length checks
- * @param needs the recipe's requirements on rows
+ * @param required the recipe's requirements on rows
  * @param observed collects the columns of the rows
  */
 public record Snapshot(
         JavaSparkContext spark,
         RowTask settings,
         @Nullable ModelSpec model,
-        RequiredColumns needs,
+        RequiredColumns required,
         ObservedSchema observed) {
     private static final long BUCKET_BYTES = 128L << 20;
 
     /** Creates a snapshot writer that has observed no columns yet. */
-    public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, RequiredColumns needs) {
-        this(spark, settings, model, needs, ObservedSchema.on(spark));
+    public Snapshot(JavaSparkContext spark, RowTask settings, @Nullable ModelSpec model, RequiredColumns required) {
+        this(spark, settings, model, required, ObservedSchema.on(spark));
     }
 
     /** Writes the snapshot of all files into a folder, and its manifest last. */
@@ -99,24 +99,24 @@ public record Snapshot(
     }
 
     /** Writes a snapshot of the newly arrived data into a folder, and its manifest last. */
-    public SnapshotManifest write(Path folder, DataIncrement arrivals) {
+    public SnapshotManifest write(Path folder, DataIncrement increment) {
         Storage storage = storage();
         // Separate held-out files are reread in full by each run, so they need no carrying over.
         List<String> before = settings.heldOut() instanceof HeldOut.Share
-                ? arrivals.heldOutBefore()
+                ? increment.heldOutBefore()
                         .map(data -> PreviousHeldOut.files(storage, data))
                         .orElse(List.of())
                 : List.of();
         storage.delete(folder);
         storage.makeFolder(folder);
-        arrivals.watermark().write(storage, folder);
-        SnapshotManifest manifest = write(storage, folder, arrivals.rows(), before);
+        increment.watermark().write(storage, folder);
+        SnapshotManifest manifest = write(storage, folder, increment.rows(), before);
         // New data may lack a column that earlier files have, so only the first run is checked.
-        return arrivals.heldOutBefore().isEmpty() ? checked(manifest, arrivals.rows()) : manifest;
+        return increment.heldOutBefore().isEmpty() ? checked(manifest, increment.rows()) : manifest;
     }
 
     private SnapshotManifest write(Storage storage, Path folder, DataOrigin trained, List<String> before) {
-        if (settings instanceof Dataset files && !needs.consumers().phases().isEmpty()) {
+        if (settings instanceof Dataset files && !required.consumers().phases().isEmpty()) {
             new DataFiles(storage, files.format()).requireTrainingFiles(files.path());
             rules().ifPresent(rules -> rules.requireCompletions(storage, files));
         }
@@ -126,7 +126,7 @@ public record Snapshot(
         storage.makeFolder(folder);
         List<String> fileSummary =
                 settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
-        SnapshotManifest manifest = manifest(told(trained, heldOut, before, buckets(all), folder), all, fileSummary);
+        SnapshotManifest manifest = manifest(writeBuckets(trained, heldOut, before, buckets(all), folder), all, fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
                         manifest.parts().stream()
@@ -137,12 +137,12 @@ public record Snapshot(
         return manifest;
     }
 
-    private List<Row> told(
+    private List<Row> writeBuckets(
             DataOrigin trained, Optional<DataOrigin> heldOut, List<String> before, int buckets, Path folder) {
         try {
-            org.apache.spark.sql.Dataset<Row> rows = examined(trained, false, buckets);
+            org.apache.spark.sql.Dataset<Row> rows = validatedRows(trained, false, buckets);
             if (heldOut.isPresent()) {
-                rows = rows.union(examined(heldOut.get(), true, buckets));
+                rows = rows.union(validatedRows(heldOut.get(), true, buckets));
             }
             rows = before.isEmpty() ? rows : rows.union(PreviousHeldOut.rows(session(), before, buckets));
             return settings.decontaminate() instanceof Decontamination.NGrams grams
@@ -174,24 +174,24 @@ public record Snapshot(
         return new DataOrigins(session(), storage());
     }
 
-    org.apache.spark.sql.Dataset<Row> examined(DataOrigin origin, boolean heldOut, int buckets) {
+    org.apache.spark.sql.Dataset<Row> validatedRows(DataOrigin origin, boolean heldOut, int buckets) {
         Source source =
-                Source.open(session(), settings, origin, needs.consumers().selection(settings));
+                Source.open(session(), settings, origin, required.consumers().selection(settings));
         observed.declare(source.declared());
-        RowValidator examiner = new RowValidator(
+        RowValidator validator = new RowValidator(
                 settings,
                 content().decoder(storage(), settings, source, origin),
                 model == null ? null : Transfers.broadcast(spark, model),
                 hadoop(),
-                needs,
+                required,
                 heldOut,
                 buckets,
                 observed);
-        return source.rows().mapPartitions(examiner, Encoders.row(ValidatedRows.SCHEMA));
+        return source.rows().mapPartitions(validator, Encoders.row(ValidatedRows.SCHEMA));
     }
 
     private Optional<DataRules> rules() {
-        return Optional.ofNullable(model).map(spec -> DataRules.of(settings, needs, spec));
+        return Optional.ofNullable(model).map(spec -> DataRules.of(settings, required, spec));
     }
 
     private RowContent content() {
@@ -203,7 +203,7 @@ public record Snapshot(
         return rows.repartition(buckets, lit(PartitionKeys.of(buckets)).apply(col(ValidatedRows.BUCKET)))
                 .sortWithinPartitions(
                         col(ValidatedRows.QUESTION), col(ValidatedRows.HELD_OUT).desc(), col(ValidatedRows.CONTENT))
-                .mapPartitions(writer(folder), Encoders.row(BucketFiles.TOLD))
+                .mapPartitions(writer(folder), Encoders.row(BucketFiles.SUMMARY_SCHEMA))
                 .collectAsList();
     }
 
@@ -211,7 +211,7 @@ public record Snapshot(
         Map<RowStatus, Packer> packers = new EnumMap<>(RowStatus.class);
         for (Split split : Split.values()) {
             Packing packing = settings.preprocessing().packingOf(split);
-            if (packing != Packing.NONE && model != null && needs.reply()) {
+            if (packing != Packing.NONE && model != null && required.reply()) {
                 int longest = settings.maxTokensWithin(model.text().maxPositions());
                 packers.put(
                         split == Split.TRAIN ? RowStatus.TRAIN : RowStatus.HELD_OUT,
@@ -222,25 +222,25 @@ public record Snapshot(
                 hadoop(), folder.toString(), settings.preprocessing() instanceof Preprocessing.Standard, packers);
     }
 
-    private SnapshotManifest manifest(List<Row> told, List<DataOrigin> sources, List<String> fileSummary) {
+    private SnapshotManifest manifest(List<Row> summaries, List<DataOrigin> sources, List<String> fileSummary) {
         SortedMap<RowStatus, Long> counts = new TreeMap<>();
         List<Part> parts = new ArrayList<>();
         SortedMap<String, Long> absent = new TreeMap<>();
-        for (Row row : told) {
+        for (Row row : summaries) {
             if (!row.getAs(BucketFiles.COLUMN).equals("")) {
                 absent.merge(row.getAs(BucketFiles.COLUMN), row.getAs(BucketFiles.ROWS), Long::sum);
                 continue;
             }
-            RowStatus fate = RowStatus.valueOf(row.getAs(BucketFiles.FATE));
+            RowStatus status = RowStatus.valueOf(row.getAs(BucketFiles.STATUS));
             long examples = row.getAs(BucketFiles.EXAMPLES);
-            counts.merge(fate, row.getAs(BucketFiles.ROWS), Long::sum);
+            counts.merge(status, row.getAs(BucketFiles.ROWS), Long::sum);
             if (examples > 0) {
-                Split split = fate == RowStatus.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
+                Split split = status == RowStatus.HELD_OUT ? Split.HELD_OUT : Split.TRAIN;
                 parts.add(new Part(row.getAs(BucketFiles.FILE), split, examples, row.getAs(BucketFiles.BYTES)));
             }
         }
         parts.sort(Comparator.comparing(Part::file));
-        ColumnSummary columns = new ColumnSummary(settings, needs, observed.merged());
+        ColumnSummary columns = new ColumnSummary(settings, required, observed.merged());
         return new SnapshotManifest(
                 SnapshotManifest.VERSION,
                 // Omit these defaults to match the manifests of older runs.
@@ -249,33 +249,33 @@ public record Snapshot(
                 counts,
                 parts,
                 sources.stream().flatMap(source -> source.files().stream()).toList(),
-                dropped(told),
+                dropped(summaries),
                 absent,
                 Stream.of(
                                 fileSummary,
                                 columns.lines(content()),
-                                lengths(told),
-                                observed.hintLines(settings, needs, storage()),
+                                lengths(summaries),
+                                observed.hintLines(settings, required, storage()),
                                 rules().map(rules -> rules.fileHints(storage())).orElse(List.of()))
                         .flatMap(List::stream)
                         .toList(),
                 columns.sourceColumns());
     }
 
-    private List<String> lengths(List<Row> told) {
-        return model == null ? List.of() : new LengthSummary(settings, needs, model, told).lines();
+    private List<String> lengths(List<Row> summaries) {
+        return model == null ? List.of() : new LengthSummary(settings, required, model, summaries).lines();
     }
 
-    private List<Dropped> dropped(List<Row> told) {
-        RowLocation places = new RowLocation(storage());
-        return told.stream()
+    private List<Dropped> dropped(List<Row> summaries) {
+        RowLocation locations = new RowLocation(storage());
+        return summaries.stream()
                 .filter(row -> !row.getAs(BucketFiles.REASON).equals(""))
                 .map(row -> {
                     Row example = row.getAs(BucketFiles.EXAMPLE);
                     return new Dropped(
                             row.getAs(BucketFiles.REASON),
                             row.getAs(BucketFiles.ROWS),
-                            example == null ? "" : places.ofKept(example));
+                            example == null ? "" : locations.ofKept(example));
                 })
                 .toList();
     }

@@ -40,11 +40,11 @@ final class SplitFile implements AutoCloseable {
         window.clear();
     }
 
-    /** Finishes the file, and describes it as a row of {@link BucketFiles#TOLD}. */
-    Row finish(RowStatus fate, long rows) throws IOException {
+    /** Finishes the file, and describes it as a row of {@link BucketFiles#SUMMARY_SCHEMA}. */
+    Row finish(RowStatus status, long rows) throws IOException {
         flush();
         return RowFactory.create(
-                fate.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);
+                status.name(), file.path().getName(), rows, file.finish(), "", "", null, examples, truncated);
     }
 
     @Override

@@ -128,7 +128,7 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         } else {
             files.stream()
                     .flatMap(file ->
-                            FilePart.cut(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
+                            FilePart.split(file, format == DataFormat.JSONL ? PART_BYTES : Long.MAX_VALUE).stream())
                     .toList()
                     .parallelStream()
                     .map(part -> schemaOf(format, part))
@@ -185,7 +185,7 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
                 } catch (JsonProcessingException e) {
                     // Among readable rows, task.invalid decides about this one when the snapshot is written.
                     firstError = firstError.isEmpty()
-                            ? "line %d cannot be read as JSON (%s)".formatted(record.line(), LineDecoder.said(e))
+                            ? "line %d cannot be read as JSON (%s)".formatted(record.line(), LineDecoder.errorMessage(e))
                             : firstError;
                 }
             }

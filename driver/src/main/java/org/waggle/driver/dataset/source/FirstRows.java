@@ -57,7 +57,7 @@ record FirstRows(Storage storage, DataFormat format, FileStatus file) {
     }
 
     private DataRecord.@Nullable Reader records() throws IOException {
-        List<FilePart> whole = FilePart.cut(file, Long.MAX_VALUE);
+        List<FilePart> whole = FilePart.split(file, Long.MAX_VALUE);
         SerializableStorage hadoop = new SerializableStorage(storage.configuration());
         return whole.isEmpty()
                 ? null

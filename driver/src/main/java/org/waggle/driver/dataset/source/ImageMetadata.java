@@ -93,7 +93,7 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
 
     private static List<DataRecord> records(Storage storage, DataFile file) {
         List<DataRecord> records = new ArrayList<>();
-        for (FilePart part : FilePart.cut(file.status(), Long.MAX_VALUE)) {
+        for (FilePart part : FilePart.split(file.status(), Long.MAX_VALUE)) {
             try (DataRecord.Reader reader = open(storage, part)) {
                 for (DataRecord record = reader.next(); record != null; record = reader.next()) {
                     records.add(record);
@@ -106,7 +106,7 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
     }
 
     private static String reason(Exception e) {
-        return e instanceof JsonProcessingException json ? LineDecoder.said(json) : String.valueOf(e.getMessage());
+        return e instanceof JsonProcessingException json ? LineDecoder.errorMessage(json) : String.valueOf(e.getMessage());
     }
 
     private static DataRecord.Reader open(Storage storage, FilePart part) throws IOException {

@@ -91,7 +91,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         org.apache.spark.sql.Dataset<Row> rows = parquet(spark, files);
         ParquetFiles footers = new ParquetFiles(spark, files);
         StructType schema = footers.withJsonMarked(rows.schema());
-        footers.requireRoom(selection == Selection.WITH_ROLE ? wanted(settings, schema) : List.of(schema.fields()));
+        footers.requireFits(selection == Selection.WITH_ROLE ? wanted(settings, schema) : List.of(schema.fields()));
         return columns(rows, schema, settings, selection, PATH, col("_metadata.row_index"));
     }
 
@@ -100,7 +100,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
         org.apache.spark.sql.Dataset<Row> rows = parquet(spark, files);
         ParquetFiles footers = new ParquetFiles(spark, files);
         List<StructField> fields = List.of(footers.withJsonMarked(rows.schema()).fields());
-        footers.requireRoom(fields);
+        footers.requireFits(fields);
         return rows.select(fields.stream()
                 .map(field -> col(RowColumns.quoted(field.name())).as(field.name(), field.metadata()))
                 .toArray(Column[]::new));
@@ -120,7 +120,7 @@ public record Source(org.apache.spark.sql.Dataset<Row> rows, RowDecoder decoder,
     }
 
     private static Source text(SparkSession spark, Dataset settings, List<FileStatus> files) {
-        List<List<FilePart>> tasks = FilePart.dealt(
+        List<List<FilePart>> tasks = FilePart.partition(
                 DriverFiles.of(spark).readable(files),
                 spark.sessionState().conf().filesMaxPartitionBytes(),
                 spark.sparkContext().defaultParallelism());

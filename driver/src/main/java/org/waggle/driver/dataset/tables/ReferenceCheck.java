@@ -169,7 +169,7 @@ public final class ReferenceCheck {
                     .toList();
         } catch (Exception e) {
             // Scala does not declare its checked exceptions.
-            throw new RunException(FailureKind.INPUT, ReadFailure.said(e), e);
+            throw new RunException(FailureKind.INPUT, ReadFailure.errorMessage(e), e);
         }
     }
 

@@ -95,7 +95,7 @@ record TableCopy(Storage storage, String text, Path parent) {
                 return "its rows do not fit into the heap (leave out very large cells with a view, or add memory)";
             }
         }
-        return ReadFailure.said(failure);
+        return ReadFailure.errorMessage(failure);
     }
 
     /** Unlike a count, this stops scanning at the limit. */

@@ -8,20 +8,20 @@ import org.waggle.driver.dataset.reader.RowLocation;
 
 /** Tracks a partition's invalid rows, keeping the location of the first one for each reason. */
 final class BadRows {
-    private static final int MOST_REASONS = 8;
+    private static final int MAX_REASONS = 8;
 
-    private final RowLocation place;
+    private final RowLocation location;
     private final Set<String> reasons = new HashSet<>();
 
-    BadRows(RowLocation place) {
-        this.place = place;
+    BadRows(RowLocation location) {
+        this.location = location;
     }
 
     /** Returns the record for an invalid row, which must be the current row of {@code place}. */
     Row dropped(Row row, String reason) {
-        boolean isFirst = reasons.size() < MOST_REASONS && reasons.add(reason);
+        boolean isFirst = reasons.size() < MAX_REASONS && reasons.add(reason);
         return isFirst
-                ? ValidatedRows.invalid(reason, place.kept(row), TaskContext.getPartitionId())
+                ? ValidatedRows.invalid(reason, location.kept(row), TaskContext.getPartitionId())
                 : ValidatedRows.invalid(reason);
     }
 }

@@ -15,12 +15,12 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.RowTask;
 
 /** Reports inferred column roles that train on something else than TRL would, or than the data suggest. */
-record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
+record ColumnHints(RowTask settings, RequiredColumns required, Schema schema) {
     private static final Pattern CLASSES =
             Pattern.compile("(?i)\\s*(category|class|intent|sentiment|topic|emotion|tag|labels?)(_\\w+)?\\s*");
 
     List<String> lines() {
-        if (needs.consumers().phases().isEmpty()
+        if (required.consumers().phases().isEmpty()
                 || settings.preprocessing() instanceof Preprocessing.Trl
                 || !DatasetFormats.inferred(schema).equals(settings.columns())) {
             return List.of();
@@ -38,7 +38,7 @@ record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
                 || (settings.columns().containsValue(RowTask.PROMPT)
                         && settings.columns().containsValue(RowTask.COMPLETION));
         return schema.find(RowTask.TEXT)
-                .filter(text -> needs.consumers().imitate() && !isAsInTrl)
+                .filter(text -> required.consumers().imitate() && !isAsInTrl)
                 .filter(text -> !text.equals(settings.columns().get(RowTask.MESSAGES)))
                 .map(text ->
                         ("SFT builds its examples from the columns %1$s, whereas TRL trains on all of column '%2$s' (for that,"
@@ -51,7 +51,7 @@ record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
     }
 
     private Optional<String> ignoredPrompt() {
-        boolean isReadByTrl = needs.consumers().train().sampledTokens() > 0
+        boolean isReadByTrl = required.consumers().train().sampledTokens() > 0
                 || settings.columns().containsValue(RowTask.COMPLETION);
         Map<String, String> roles = new LinkedHashMap<>(settings.columns());
         roles.keySet().removeIf(role -> RowTask.isPromptPart(role) || role.equals(RowTask.MESSAGES));
@@ -63,7 +63,7 @@ record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
     }
 
     private Optional<String> unusedAnswer() {
-        if (!needs.consumers().imitate() || !RowTask.isPlainText(settings.columns())) {
+        if (!required.consumers().imitate() || !RowTask.isPlainText(settings.columns())) {
             return Optional.empty();
         }
         return answerCandidate(settings, schema.names())
@@ -105,7 +105,7 @@ record ColumnHints(RowTask settings, RequiredColumns needs, Schema schema) {
 
     private Optional<String> tokenIds() {
         return schema.find("input_ids")
-                .filter(column -> needs.consumers().imitate())
+                .filter(column -> required.consumers().imitate())
                 .map(column ->
                         "column 'input_ids' and its labels are not used, unlike in TRL: the text is tokenized again");
     }

@@ -15,11 +15,11 @@ import org.waggle.executor.task.RowTask;
 /** How a dataset is read and validated for a text or a media model. */
 public sealed interface DataRules permits TextDataRules, MediaDataRules {
     /** Returns the rules for a dataset, the recipe's requirements on its rows, and the model that reads them. */
-    static DataRules of(RowTask settings, RequiredColumns needs, ModelSpec model) {
+    static DataRules of(RowTask settings, RequiredColumns required, ModelSpec model) {
         return model.modality()
                 .select(
-                        text -> new TextDataRules(settings, needs, model),
-                        media -> new MediaDataRules(settings, needs, model, media));
+                        text -> new TextDataRules(settings, required, model),
+                        media -> new MediaDataRules(settings, required, model, media));
     }
 
     /**

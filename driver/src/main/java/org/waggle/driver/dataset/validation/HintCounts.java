@@ -47,7 +47,7 @@ public final class HintCounts {
     }
 
     /** Returns one line for each hint. A partition that was computed twice counts once. */
-    static List<String> lines(List<Count> counts, RowLocation places) {
+    static List<String> lines(List<Count> counts, RowLocation locations) {
         Map<RowHint, Map<Integer, Count>> byHint = new EnumMap<>(RowHint.class);
         counts.forEach(count ->
                 byHint.computeIfAbsent(count.hint(), hint -> new TreeMap<>()).put(count.partition(), count));
@@ -59,7 +59,7 @@ public final class HintCounts {
                                 count.text(),
                                 count.rows(),
                                 count.rows() == 1 ? "row" : "rows",
-                                places.ofKept(count.example())))
+                                locations.ofKept(count.example())))
                 .toList();
     }
 }

@@ -20,7 +20,7 @@ import org.waggle.executor.tokenizer.MaskedTokens;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** Applies a text model's length limits to the rows of one split. */
-record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Split split) {
+record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, Split split) {
 
     /**
      * A row after truncation.
@@ -37,7 +37,7 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
         if (!truncates
                 && !model.isEncoder()
                 && characters
-                        > ProblemLength.mostCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
+                        > ProblemLength.maxCharacters(settings.maxTokens() == 0 ? limit() : settings.maxTokens())) {
             String most = settings.maxTokens() == 0
                     ? "the model's context length " + limit()
                     : "max-tokens " + settings.maxTokens();
@@ -49,7 +49,7 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
             return new Result(
                     cut, promptExcess(cut), sequences(cut).stream().allMatch(each -> each.trainedTokens() > 0));
         }
-        int trained = split == Split.TRAIN && (needs.reply() || needs.pair())
+        int trained = split == Split.TRAIN && (required.reply() || required.pair())
                 ? withAnswer(length, problem).total()
                 : 0;
         return new Result(problem, excess(length.total(), Math.max(length.prompt() + sampled(), trained)), true);
@@ -83,7 +83,7 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
     }
 
     private MaskedTokens withShortPrompt(MaskedTokens side) {
-        return needs.pair()
+        return required.pair()
                         && settings.preprocessing() instanceof Preprocessing.Trl rules
                         && rules.maxPromptTokens() > 0
                 ? side.slice(Math.max(0, side.firstTrained() - rules.maxPromptTokens()), side.length())
@@ -96,32 +96,32 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
 
     private ProblemLength length(Problem problem) {
         return ProblemLength.of(
-                model, settings, needs.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
+                model, settings, required.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
     }
 
     private ProblemLength withAnswer(ProblemLength length, Problem problem) {
-        return needs.reply() && !problem.extra().containsKey(RowTask.COMPLETION)
+        return required.reply() && !problem.extra().containsKey(RowTask.COMPLETION)
                 ? length.withAnswer(model, problem)
                 : length;
     }
 
     /** Returns the sequences that the phases train on. A held-out row may lack some. */
     private List<TrainingSequence> sequences(Problem problem) {
-        CompletionEncoder replies = new CompletionEncoder(TokenizerCache.prompts(model));
+        CompletionEncoder encoder = new CompletionEncoder(TokenizerCache.prompts(model));
         Seed any = new Seed(0);
         List<TrainingSequence> sequences = new ArrayList<>();
-        if (needs.reply()) {
-            sequences.add(replies.conversation(problem, settings.demonstration(problem, any)));
+        if (required.reply()) {
+            sequences.add(encoder.conversation(problem, settings.demonstration(problem, any)));
         }
-        if (needs.pair() && problem.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED))) {
-            sequences.addAll(replies.pair(problem, settings.preference(problem, any)));
+        if (required.pair() && problem.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED))) {
+            sequences.addAll(encoder.pair(problem, settings.preference(problem, any)));
         }
         return sequences;
     }
 
     /** A prompt has to fit on its own unless the row is only trained on. */
     private String promptExcess(Problem problem) {
-        if (sampled() == 0 && (needs.reply() || needs.pair())) {
+        if (sampled() == 0 && (required.reply() || required.pair())) {
             return "";
         }
         int prompt = TokenizerCache.prompts(model).tokens(problem).length;
@@ -152,6 +152,6 @@ record LengthCheck(RowTask settings, RequiredColumns needs, ModelSpec model, Spl
     }
 
     private int sampled() {
-        return needs.consumers().sampledTokens(split);
+        return required.consumers().sampledTokens(split);
     }
 }

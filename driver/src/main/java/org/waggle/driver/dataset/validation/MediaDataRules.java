@@ -21,7 +21,7 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** The rows of a media model have a short prompt and, for SFT, an example that the model can read. */
-record MediaDataRules(RowTask settings, RequiredColumns needs, ModelSpec model, MediaShape shape) implements DataRules {
+record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec model, MediaShape shape) implements DataRules {
     @Override
     public void requirePreprocessing(Task task) {
         PreprocessingCheck.require(
@@ -39,7 +39,7 @@ record MediaDataRules(RowTask settings, RequiredColumns needs, ModelSpec model, 
 
     @Override
     public void requireCompletions(Storage storage, Dataset files) {
-        if (needs.reply() && !files.columns().containsKey(RowTask.COMPLETION) && !RowContent.isImageFolder(files)) {
+        if (required.reply() && !files.columns().containsKey(RowTask.COMPLETION) && !RowContent.isImageFolder(files)) {
             new FileSchemaInference(storage, files.path()).requireImages(files.format());
         }
     }
@@ -63,7 +63,7 @@ record MediaDataRules(RowTask settings, RequiredColumns needs, ModelSpec model, 
         if (problem.extra().containsKey(RowTask.COMPLETION)) {
             Seed any = new Seed(0);
             shape.demonstration(tokens, settings.demonstration(problem, any), any);
-        } else if (split == Split.TRAIN && needs.reply()) {
+        } else if (split == Split.TRAIN && required.reply()) {
             throw RunException.input(
                     "Missing value: completion (SFT needs the column with the %s data in task.columns)",
                     shape.mediaType());

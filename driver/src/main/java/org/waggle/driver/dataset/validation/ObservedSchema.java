@@ -53,8 +53,8 @@ public record ObservedSchema(CollectionAccumulator<String> partitions, Collectio
     }
 
     /** Returns the hints about the columns and rows, a line each; call it on the driver after the job. */
-    public List<String> hintLines(RowTask settings, RequiredColumns needs, Storage storage) {
-        List<String> lines = new ArrayList<>(new ColumnHints(settings, needs, merged()).lines());
+    public List<String> hintLines(RowTask settings, RequiredColumns required, Storage storage) {
+        List<String> lines = new ArrayList<>(new ColumnHints(settings, required, merged()).lines());
         lines.addAll(HintCounts.lines(hints.value(), new RowLocation(storage)));
         return lines;
     }

@@ -14,7 +14,7 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** Refuses truncation and preprocessing settings that the readers of a text dataset cannot honor. */
-record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec model) {
+record PreprocessingCheck(RowTask settings, RequiredColumns required, ModelSpec model) {
     static final String CANNOT_TRUNCATE =
             "episodes, labelled completions and image prompts cannot be truncated (remove it, or raise task.max-tokens)";
     static final String ONLY_TEXT = "trl reads only text, directly for sft, pairs and rl phases (use standard)";
@@ -31,15 +31,15 @@ record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec mod
                     !model.isEncoder(),
                     "truncate",
                     "an encoder needs its special tokens (set the model's key truncate instead)");
-            require(!needs.label() && !needs.consumers().openEpisodes(), "truncate", CANNOT_TRUNCATE);
+            require(!required.label() && !required.consumers().openEpisodes(), "truncate", CANNOT_TRUNCATE);
         }
         if (settings.preprocessing() instanceof Preprocessing.Trl rules) {
-            require(!needs.label() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
+            require(!required.label() && task instanceof RowTask, "preprocessing", ONLY_TEXT);
             requireOneReading();
             require(
                     rules.maxPromptTokens() == 0
-                            || (!needs.reply()
-                                    && needs.consumers().sampledTokens(Split.TRAIN) == 0
+                            || (!required.reply()
+                                    && required.consumers().sampledTokens(Split.TRAIN) == 0
                                     && !model.isClassifier()),
                     "preprocessing.max-prompt-tokens",
                     "it is for a policy's preference pairs (set task.max-tokens and task.truncate)");
@@ -55,16 +55,16 @@ record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec mod
 
     /** The snapshot stores one set of tokens for each row. */
     private void requireOneReading() {
-        long models = needs.consumers().phases().stream()
+        long models = required.consumers().phases().stream()
                 .map(PhaseRecipe::model)
                 .distinct()
                 .count();
         require(
-                models <= 1 && !(needs.reply() && needs.pair()),
+                models <= 1 && !(required.reply() && required.pair()),
                 "preprocessing",
                 "trl tokenizes rows for one model, and for either SFT or pairs (give each phase its own task)");
         require(
-                !(needs.reply() && needs.consumers().openEpisodes()),
+                !(required.reply() && required.consumers().openEpisodes()),
                 "preprocessing",
                 "trl cannot train on an environment's expert (use standard)");
         List<String> parts = settings.columns().keySet().stream()
@@ -81,7 +81,7 @@ record PreprocessingCheck(RowTask settings, RequiredColumns needs, ModelSpec mod
         String key = split == Split.TRAIN ? "preprocessing.packing" : "preprocessing.held-out-packing";
         require(settings.maxTokens() > 0, key, "packs need a length (set task.max-tokens)");
         require(
-                !needs.pair() && needs.consumers().sampledTokens(split) == 0,
+                !required.pair() && required.consumers().sampledTokens(split) == 0,
                 key,
                 "only SFT rows that are not sampled from can be packed (remove it)");
     }

@@ -28,15 +28,15 @@ record ProblemLength(int prompt, int total) {
      * @throws RunException if the model's tokenizer or chat template cannot represent it
      */
     static ProblemLength of(ModelSpec model, RowTask settings, Problem problem) {
-        CompletionEncoder replies = new CompletionEncoder(TokenizerCache.prompts(model));
-        replies.prompts().validate(problem);
-        int prompt = replies.prompts().tokens(problem).length;
+        CompletionEncoder encoder = new CompletionEncoder(TokenizerCache.prompts(model));
+        encoder.prompts().validate(problem);
+        int prompt = encoder.prompts().tokens(problem).length;
         List<TrainingSequence> sequences = new ArrayList<>();
         if (problem.extra().containsKey(RowTask.COMPLETION)) {
-            sequences.add(replies.conversation(problem, settings.demonstration(problem, ANY)));
+            sequences.add(encoder.conversation(problem, settings.demonstration(problem, ANY)));
         }
         if (problem.extra().keySet().containsAll(List.of(RowTask.CHOSEN, RowTask.REJECTED))) {
-            sequences.addAll(replies.pair(problem, settings.preference(problem, ANY)));
+            sequences.addAll(encoder.pair(problem, settings.preference(problem, ANY)));
         }
         return new ProblemLength(
                 prompt,
@@ -53,7 +53,7 @@ record ProblemLength(int prompt, int total) {
     }
 
     /** Returns a length above which a problem is too long without tokenizing it, which could take gigabytes. */
-    static long mostCharacters(int tokens) {
+    static long maxCharacters(int tokens) {
         return Math.max(1_000_000, (long) LONGEST_TOKEN * tokens);
     }
 

@@ -15,7 +15,7 @@ import org.waggle.executor.task.Labels;
 import org.waggle.executor.task.RowTask;
 
 /** Finds a row's missing columns, and rejects the row if the recipe requires one of them. */
-record RequiredColumnsCheck(RowTask settings, RequiredColumns needs) implements Serializable {
+record RequiredColumnsCheck(RowTask settings, RequiredColumns required) implements Serializable {
     /**
      * Rejects a row that lacks a value required for its split.
      *
@@ -23,12 +23,12 @@ record RequiredColumnsCheck(RowTask settings, RequiredColumns needs) implements 
      */
     SortedSet<String> check(JsonNode row, Problem problem, boolean heldOut) throws BadRow {
         SortedSet<String> absent = absent(row, problem);
-        for (Map.Entry<String, String> need : (heldOut ? needs.heldOut() : needs.training()).entrySet()) {
+        for (Map.Entry<String, String> need : (heldOut ? required.heldOut() : required.training()).entrySet()) {
             if (absent.contains(need.getKey())) {
                 throw new BadRow("%s (the reward %s needs it)", lack(row, need.getKey()), need.getValue());
             }
         }
-        if (!heldOut && needs.pair()) {
+        if (!heldOut && required.pair()) {
             for (String name : List.of(RowTask.CHOSEN, RowTask.REJECTED)) {
                 if (!problem.extra().containsKey(name)) {
                     throw new BadRow("%s", lack(row, name));
@@ -36,12 +36,12 @@ record RequiredColumnsCheck(RowTask settings, RequiredColumns needs) implements 
             }
         }
         if (!heldOut
-                && needs.reply()
-                && !needs.consumers().openEpisodes()
+                && required.reply()
+                && !required.consumers().openEpisodes()
                 && !problem.extra().containsKey(RowTask.COMPLETION)) {
             checkAnswer(row, problem);
         }
-        if (!heldOut && needs.label()) {
+        if (!heldOut && required.label()) {
             checkLabel(row, problem, RowTask.LABEL, Labels::parse);
         }
         if (settings.hasPreferences() && problem.extra().containsKey(RowTask.PROBABILITY)) {
@@ -50,7 +50,7 @@ record RequiredColumnsCheck(RowTask settings, RequiredColumns needs) implements 
         if (settings.hasPreferences() && problem.extra().containsKey(RowTask.MARGIN)) {
             checkLabel(row, problem, RowTask.MARGIN, Labels::margin);
         }
-        Consumers consumers = needs.consumers();
+        Consumers consumers = required.consumers();
         checkRewards(row, problem, (heldOut ? consumers.heldOut() : consumers.train()).rewards());
         if (!heldOut) {
             consumers.phases().forEach(phase -> phase.validate(settings, problem));

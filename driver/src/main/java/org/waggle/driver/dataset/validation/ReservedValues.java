@@ -14,38 +14,38 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.ReservedExtra;
 
 /** Adds the {@link ReservedExtra} values that depend on how the recipe uses a row. */
-public record ReservedValues(RowTask settings, RequiredColumns needs) {
+public record ReservedValues(RowTask settings, RequiredColumns required) {
     private static final List<String> OWN_ARGUMENTS = List.of(RowTask.MESSAGES, RowTask.CHOSEN, RowTask.REJECTED);
 
     /** Returns a problem with all columns of its row, as an environment or a reward receives them in training. */
     public static Problem withColumns(
-            RequiredColumns needs, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
-        return new ReservedValues(settings, needs).added(row, typed, problem, true);
+            RequiredColumns required, RowTask settings, JsonNode row, ObjectNode typed, Problem problem) {
+        return new ReservedValues(settings, required).added(row, typed, problem, true);
     }
 
     /** Returns the problem of a row with its reserved values. */
     public Problem added(JsonNode row, ObjectNode typed, Problem problem, boolean hasTemplate) {
         Map<String, String> extra = new TreeMap<>(problem.extra());
         settings.orderColumn().ifPresent(column -> extra.remove(RowTask.ORDER));
-        if (needs.reply() && RowTask.isPlainText(settings.columns())) {
+        if (required.reply() && RowTask.isPlainText(settings.columns())) {
             extra.put(RowTask.COMPLETION, "");
             extra.put(ReservedExtra.TRAINED, ReservedExtra.WHOLE_TEXT);
         }
         boolean isWholeConversation = settings.columns().containsKey(RowTask.MESSAGES)
                 && !settings.columns().containsKey(RowTask.COMPLETION)
                 && extra.containsKey(RowTask.COMPLETION);
-        if (needs.reply() && !isWholeConversation && RowMessages.hasAssistantTurn(problem.chat())) {
+        if (required.reply() && !isWholeConversation && RowMessages.hasAssistantTurn(problem.chat())) {
             extra.put(ReservedExtra.TRAINED, ReservedExtra.COMPLETION_ONLY);
         }
         if (settings.hasPreferences() && (hasTemplate || !problem.chat().isEmpty())) {
             extra.put(ReservedExtra.TEMPLATE_TAIL, "true");
         }
-        if (needs.consumers().takeSourceColumns()) {
+        if (required.consumers().takeSourceColumns()) {
             ObjectNode columns = JsonNodeFactory.instance.objectNode();
             sourceColumns(RowValues.names(row)).forEach(name -> columns.set(name, row.get(name)));
             extra.put(ReservedExtra.COLUMNS, columns.toString());
         }
-        if (needs.consumers().takeTypedRows()) {
+        if (required.consumers().takeTypedRows()) {
             extra.put(ReservedExtra.ROW, completed(typed, row).toString());
         }
         return new Problem(problem.id(), problem.prompt(), problem.chat(), problem.answer(), extra);
@@ -75,7 +75,7 @@ public record ReservedValues(RowTask settings, RequiredColumns needs) {
     /** Returns those of a dataset's columns that rewards receive under their own names, sorted. */
     public List<String> sourceColumns(List<String> names) {
         return names.stream()
-                .filter(name -> needs.consumers().takeSourceColumns() && !name.equals(RowTask.PROMPT))
+                .filter(name -> required.consumers().takeSourceColumns() && !name.equals(RowTask.PROMPT))
                 .filter(name ->
                         OWN_ARGUMENTS.stream().map(settings.columns()::get).noneMatch(name::equals))
                 .filter(name -> !settings.orderColumn().equals(Optional.of(name)))

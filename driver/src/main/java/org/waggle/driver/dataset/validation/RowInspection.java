@@ -26,7 +26,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  *
  * @param hasStructArguments whether the table stores tool call arguments as a struct
  */
-record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, boolean hasStructArguments) {
+record RowInspection(RowTask settings, RequiredColumns required, ModelSpec model, boolean hasStructArguments) {
     private static final List<String> COMPLETIONS = List.of(
             RowTask.COMPLETION,
             RowTask.CHOSEN,
@@ -39,7 +39,7 @@ record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, b
     Map<RowHint, String> of(Problem read) {
         PromptInspection prompts = new PromptInspection(TokenizerCache.prompts(model));
         // An episode always starts from messages.
-        Problem problem = needs.consumers().openEpisodes()
+        Problem problem = required.consumers().openEpisodes()
                 ? new Problem(read.id(), read.prompt(), Chats.of(read), read.answer(), read.extra())
                 : read;
         Map<RowHint, String> found = new EnumMap<>(RowHint.class);
@@ -80,8 +80,8 @@ record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, b
             found.put(RowHint.TEXT_TEMPLATED, RowTask.PROMPT);
         }
         if (isTrlPrompt(RowTask.MESSAGES)
-                && needs.consumers().train().sampledTokens() > 0
-                && !needs.reply()
+                && required.consumers().train().sampledTokens() > 0
+                && !required.reply()
                 && !settings.columns().containsKey(RowTask.COMPLETION)
                 && problem.extra().containsKey(RowTask.COMPLETION)) {
             found.put(RowHint.FINAL_TURN, RowTask.PROMPT);
@@ -110,11 +110,11 @@ record RowInspection(RowTask settings, RequiredColumns needs, ModelSpec model, b
 
     private Stream<String> trainedTexts(Problem problem) {
         return Stream.concat(
-                        Stream.of(settings.demonstration(problem, new Seed(0))).filter(text -> needs.reply()),
+                        Stream.of(settings.demonstration(problem, new Seed(0))).filter(text -> required.reply()),
                         COMPLETIONS.stream()
                                 .flatMap(
                                         key -> Stream.ofNullable(problem.extra().get(key))))
-                .filter(text -> needs.reply() || needs.pair());
+                .filter(text -> required.reply() || required.pair());
     }
 
     private String system() {

@@ -44,7 +44,7 @@ import org.waggle.executor.tokenizer.ReservedExtra;
  *
  * @param model the model whose tokenizer measures lengths, broadcast because the tokenizer takes megabytes; null to
  *     skip length checks
- * @param needs the recipe's requirements on rows
+ * @param required the recipe's requirements on rows
  * @param heldOut whether all these rows are held out
  * @param buckets the number of buckets in the snapshot
  * @param observed collects the columns of the rows
@@ -54,33 +54,33 @@ public record RowValidator(
         RowDecoder decoder,
         @Nullable Broadcast<ModelSpec> model,
         SerializableStorage hadoop,
-        RequiredColumns needs,
+        RequiredColumns required,
         boolean heldOut,
         int buckets,
         ObservedSchema observed)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        RowLocation place = new RowLocation(hadoop.open());
-        BadRows bad = new BadRows(place);
+        RowLocation location = new RowLocation(hadoop.open());
+        BadRows bad = new BadRows(location);
         Schema schema = observed.ofTask();
         HintCounts hints = observed.hintsOfTask();
         Iterable<Row> all = () -> rows;
         return StreamSupport.stream(all.spliterator(), false)
-                .peek(place::next)
+                .peek(location::next)
                 .filter(Predicate.not(decoder::isBlank))
-                .map(row -> inspected(examined(row, place, bad, schema), hints, () -> place.kept(row)))
+                .map(row -> inspected(validateRow(row, location, bad, schema), hints, () -> location.kept(row)))
                 .iterator();
     }
 
     private Row inspected(Row examined, HintCounts hints, Supplier<Row> place) {
         if (model != null
                 && !heldOut
-                && !needs.consumers().phases().isEmpty()
-                && ValidatedRows.fate(examined).isKept()) {
+                && !required.consumers().phases().isEmpty()
+                && ValidatedRows.status(examined).isKept()) {
             ModelSpec spec = model.value();
             Map<RowHint, String> texts = new EnumMap<>(RowHint.class);
-            DataRules.of(settings, needs, spec)
+            DataRules.of(settings, required, spec)
                     .rowHints(ValidatedRows.problem(examined), decoder)
                     .forEach((hint, detail) -> texts.put(hint, hint.text(detail, spec.name())));
             hints.add(texts, place);
@@ -88,48 +88,48 @@ public record RowValidator(
         return examined;
     }
 
-    private Row examined(Row row, RowLocation place, BadRows bad, Schema schema) {
+    private Row validateRow(Row row, RowLocation location, BadRows bad, Schema schema) {
         try {
             JsonNode decoded = decoder.decode(row);
             schema.add(decoded);
-            return validated(decoded, decoder.typed(row), () -> place.of(row));
+            return validated(decoded, decoder.typed(row), () -> location.of(row));
         } catch (NoPreference e) {
             return ValidatedRows.counted(RowStatus.NO_PREFERENCE);
         } catch (BadRow e) {
             if (settings.invalid() == BadRowAction.REFUSE) {
                 String remedy = e instanceof MissingRole ? "" : " (fix it, or set task.invalid=drop)";
-                throw RunException.input("Invalid row: %s: %s%s", place.of(row), e.reason(), remedy);
+                throw RunException.input("Invalid row: %s: %s%s", location.of(row), e.reason(), remedy);
             }
             return bad.dropped(row, e.reason());
         }
     }
 
-    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> place) throws BadRow {
-        boolean opensEpisodes = needs.consumers().openEpisodes();
+    private Row validated(JsonNode row, ObjectNode typed, Supplier<String> location) throws BadRow {
+        boolean opensEpisodes = required.consumers().openEpisodes();
         Problem problem = ValidatedRows.identified(read(row, typed));
         // Rows of token ids have no text to tell them apart.
         Fingerprint question = trl().isPresent() ? Fingerprint.of(problem.id()) : ValidatedRows.question(problem);
         problem = decoder.problem(row, problem);
         question = decoder.question(problem, question);
-        if (needs.consumers().identifyByRow()
+        if (required.consumers().identifyByRow()
                 || (opensEpisodes && problem.prompt().isBlank())) {
             question = Fingerprint.of(
                     question.name() + problem.extra().getOrDefault(ReservedExtra.COLUMNS, row.toString()));
             problem = new Problem(question.name(), problem.prompt(), problem.chat(), problem.answer(), problem.extra());
         }
-        return checked(row, problem, question, place);
+        return checked(row, problem, question, location);
     }
 
-    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> place) throws BadRow {
+    private Row checked(JsonNode row, Problem problem, Fingerprint question, Supplier<String> location) throws BadRow {
         boolean isHeldOut = isHeldOut(question);
         LengthCheck.Result fitted;
         try {
-            SortedSet<String> absent = new RequiredColumnsCheck(settings, needs).check(row, problem, isHeldOut);
+            SortedSet<String> absent = new RequiredColumnsCheck(settings, required).check(row, problem, isHeldOut);
             fitted = fitted(row, problem, isHeldOut ? Split.HELD_OUT : Split.TRAIN);
             if (fitted.excess().isEmpty()) {
-                RowStatus fate = isHeldOut ? RowStatus.HELD_OUT : trainingFate(problem);
+                RowStatus status = isHeldOut ? RowStatus.HELD_OUT : trainingStatus(problem);
                 return fitted.isUseful()
-                        ? ValidatedRows.problem(fitted.problem(), sortKey(row, question), absent, fate, buckets)
+                        ? ValidatedRows.problem(fitted.problem(), sortKey(row, question), absent, status, buckets)
                         : ValidatedRows.counted(RowStatus.UNTRAINED);
             }
         } catch (RunException e) {
@@ -140,7 +140,7 @@ public record RowValidator(
             throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
         }
         if (settings.tooLong() == BadRowAction.REFUSE) {
-            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", place.get(), fitted.excess());
+            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", location.get(), fitted.excess());
         }
         return ValidatedRows.counted(RowStatus.TOO_LONG);
     }
@@ -151,21 +151,21 @@ public record RowValidator(
      */
     private Optional<TrlReader> trl() {
         return settings.preprocessing() instanceof Preprocessing.Trl rules
-                        && !needs.consumers().openEpisodes()
-                ? Optional.of(new TrlReader(settings, rules, needs))
+                        && !required.consumers().openEpisodes()
+                ? Optional.of(new TrlReader(settings, rules, required))
                 : Optional.empty();
     }
 
     private Problem read(JsonNode row, ObjectNode typed) throws BadRow {
         boolean hasTemplate = model == null || readsConversations(model.value());
-        boolean opensEpisodes = needs.consumers().openEpisodes();
+        boolean opensEpisodes = required.consumers().openEpisodes();
         RowProblem reader =
-                new RowProblem(settings, hasTemplate, needs.reply(), opensEpisodes || decoder.allowsEmptyPrompts());
+                new RowProblem(settings, hasTemplate, required.reply(), opensEpisodes || decoder.allowsEmptyPrompts());
         if (model != null && !opensEpisodes) {
             reader = reader.continuing(model.value().prompts());
         }
         Problem problem = trl().isPresent() ? trl().get().problem(row) : reader.of(row);
-        return new ReservedValues(settings, needs).added(row, typed, problem, hasTemplate);
+        return new ReservedValues(settings, required).added(row, typed, problem, hasTemplate);
     }
 
     /** An encoder needs no chat template: it reads a transcript. */
@@ -173,10 +173,10 @@ public record RowValidator(
         return spec.prompts() instanceof PromptRecipe.Chat || spec.isEncoder();
     }
 
-    private RowStatus trainingFate(Problem problem) {
+    private RowStatus trainingStatus(Problem problem) {
         String label =
                 settings.columns().containsKey(RowTask.LABEL) ? problem.extra().get(RowTask.LABEL) : null;
-        return label != null && needs.consumers().imitate() && Labels.isNegative(label)
+        return label != null && required.consumers().imitate() && Labels.isNegative(label)
                 ? RowStatus.NEGATIVE
                 : RowStatus.TRAIN;
     }
@@ -188,8 +188,8 @@ public record RowValidator(
         List<MaskedTokens> sequences =
                 trl().isPresent() ? trl().get().sequences(row, TokenizerCache.prompts(model.value())) : List.of();
         return sequences.isEmpty()
-                ? DataRules.of(settings, needs, model.value()).fit(problem, split)
-                : new LengthCheck(settings, needs, model.value(), split).of(problem, sequences);
+                ? DataRules.of(settings, required, model.value()).fit(problem, split)
+                : new LengthCheck(settings, required, model.value(), split).of(problem, sequences);
     }
 
     private Fingerprint sortKey(JsonNode row, Fingerprint question) throws BadRow {

@@ -13,10 +13,10 @@ import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.RowTask;
 
 /** The rows of a text model must fit its chat template and its context length. */
-record TextDataRules(RowTask settings, RequiredColumns needs, ModelSpec model) implements DataRules {
+record TextDataRules(RowTask settings, RequiredColumns required, ModelSpec model) implements DataRules {
     @Override
     public void requirePreprocessing(Task task) {
-        new PreprocessingCheck(settings, needs, model).require(task);
+        new PreprocessingCheck(settings, required, model).require(task);
     }
 
     @Override
@@ -42,8 +42,8 @@ record TextDataRules(RowTask settings, RequiredColumns needs, ModelSpec model) i
     @Override
     public String lengthLimits() {
         int sampled = Math.max(
-                needs.consumers().train().sampledTokens(),
-                needs.consumers().heldOut().sampledTokens());
+                required.consumers().train().sampledTokens(),
+                required.consumers().heldOut().sampledTokens());
         return (settings.maxTokens() == 0 ? "" : "task.max-tokens %d; ".formatted(settings.maxTokens()))
                 + "the model's context length " + model.text().maxPositions()
                 + (sampled == 0 ? "" : ", minus max-tokens %d for sampling".formatted(sampled));
@@ -51,11 +51,11 @@ record TextDataRules(RowTask settings, RequiredColumns needs, ModelSpec model) i
 
     @Override
     public LengthCheck.Result fit(Problem problem, Split split) {
-        return new LengthCheck(settings, needs, model, split).of(problem);
+        return new LengthCheck(settings, required, model, split).of(problem);
     }
 
     @Override
     public Map<RowHint, String> rowHints(Problem problem, RowDecoder decoder) {
-        return new RowInspection(settings, needs, model, decoder.hasStructArguments()).of(problem);
+        return new RowInspection(settings, required, model, decoder.hasStructArguments()).of(problem);
     }
 }

@@ -22,9 +22,9 @@ import org.waggle.executor.tokenizer.MaskedTokens;
  *
  * @param settings the column of each role
  * @param rules which tokens are trained
- * @param needs whether rows are SFT examples, pairs or prompts
+ * @param required whether rows are SFT examples, pairs or prompts
  */
-public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColumns needs) {
+public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColumns required) {
 
     private static final int IGNORED_LABEL = -100;
 
@@ -34,10 +34,10 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
     }
 
     private TrlRow row(JsonNode json) throws BadRow {
-        if (needs.pair()) {
+        if (required.pair()) {
             return TrlRow.ofPair(settings, json);
         }
-        return needs.reply() ? TrlRow.ofExample(settings, json) : TrlRow.ofPrompt(settings, json);
+        return required.reply() ? TrlRow.ofExample(settings, json) : TrlRow.ofPrompt(settings, json);
     }
 
     /**
@@ -48,7 +48,7 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
     public List<MaskedTokens> sequences(JsonNode json, Prompts prompts) throws BadRow {
         TrlRow row = row(json);
         TrlTokens tokens = new TrlTokens(prompts, row.variables());
-        if (needs.pair()) {
+        if (required.pair()) {
             return pair(json, row, tokens);
         }
         JsonNode completion = row.completions().get(RowTask.COMPLETION);

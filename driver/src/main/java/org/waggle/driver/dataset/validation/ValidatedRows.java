@@ -17,7 +17,7 @@ import org.waggle.driver.dataset.reader.RowLocation;
 /** The schema and factory methods of validated dataset rows, as Spark shuffles them. */
 public final class ValidatedRows {
     /** The name of the row's {@link RowStatus}, which deduplication and decontamination may still change. */
-    public static final String FATE = "fate";
+    public static final String STATUS = "fate";
 
     /** The bucket, which selects the row's output file. */
     public static final String BUCKET = "bucket";
@@ -47,7 +47,7 @@ public final class ValidatedRows {
     private static final String EXTRA = "extra";
 
     public static final StructType SCHEMA = new StructType()
-            .add(FATE, DataTypes.StringType)
+            .add(STATUS, DataTypes.StringType)
             .add(BUCKET, DataTypes.IntegerType)
             .add(QUESTION, DataTypes.BinaryType)
             .add(HELD_OUT, DataTypes.BooleanType)
@@ -71,15 +71,15 @@ public final class ValidatedRows {
 
     /** Returns the row for a problem with the given sort key, missing columns and status. */
     public static Row problem(
-            Problem problem, Fingerprint question, SortedSet<String> absent, RowStatus fate, int buckets) {
+            Problem problem, Fingerprint question, SortedSet<String> absent, RowStatus status, int buckets) {
         String extra = ExtraText.of(problem.extra());
         Fingerprint content = Fingerprint.of(problem.id() + '\n' + problem.answer() + '\n' + extra);
         return new GenericRowWithSchema(
                 new Object[] {
-                    fate.name(),
+                    status.name(),
                     question.bucket(buckets),
                     question.bits(),
-                    fate == RowStatus.HELD_OUT,
+                    status == RowStatus.HELD_OUT,
                     content.bits(),
                     problem.id(),
                     problem.prompt(),
@@ -94,8 +94,8 @@ public final class ValidatedRows {
     }
 
     /** Returns a placeholder for a dropped row, which is only counted. */
-    public static Row counted(RowStatus fate) {
-        return dropped(fate, "", null, 0);
+    public static Row counted(RowStatus status) {
+        return dropped(status, "", null, 0);
     }
 
     /** Returns a placeholder for an invalid row, which carries only the reason. */
@@ -113,10 +113,10 @@ public final class ValidatedRows {
         return dropped(RowStatus.INVALID, reason, example, partition);
     }
 
-    private static Row dropped(RowStatus fate, String reason, @Nullable Row example, int order) {
+    private static Row dropped(RowStatus status, String reason, @Nullable Row example, int order) {
         byte[] content = ByteBuffer.allocate(Integer.BYTES).putInt(order).array();
         return new GenericRowWithSchema(
-                new Object[] {fate.name(), 0, new byte[0], false, content, "", "", "", "", "", "", reason, example},
+                new Object[] {status.name(), 0, new byte[0], false, content, "", "", "", "", "", "", reason, example},
                 SCHEMA);
     }
 
@@ -140,8 +140,8 @@ public final class ValidatedRows {
     }
 
     /** Returns the status of an examined row. */
-    public static RowStatus fate(Row row) {
-        return RowStatus.valueOf(row.getAs(FATE));
+    public static RowStatus status(Row row) {
+        return RowStatus.valueOf(row.getAs(STATUS));
     }
 
     /** Returns the problem of an examined row. */

@@ -26,19 +26,19 @@ class FilePartTest {
 
     @Test
     void aLargeFileIsReadByAllCores() {
-        assertThat(lengths(FilePart.dealt(files(196), 128 * MEGABYTE, 4)))
+        assertThat(lengths(FilePart.partition(files(196), 128 * MEGABYTE, 4)))
                 .containsExactly(List.of(50L), List.of(50L), List.of(50L), List.of(46L));
     }
 
     @Test
     void noTaskReadsMoreThanItMay() {
-        assertThat(lengths(FilePart.dealt(files(300), 128 * MEGABYTE, 1)))
+        assertThat(lengths(FilePart.partition(files(300), 128 * MEGABYTE, 1)))
                 .containsExactly(List.of(128L), List.of(128L), List.of(44L));
     }
 
     @Test
     void smallFilesShareATask() {
-        assertThat(lengths(FilePart.dealt(files(1, 2, 3, 0), 128 * MEGABYTE, 1)))
+        assertThat(lengths(FilePart.partition(files(1, 2, 3, 0), 128 * MEGABYTE, 1)))
                 .containsExactly(List.of(3L, 2L, 1L));
     }
 }

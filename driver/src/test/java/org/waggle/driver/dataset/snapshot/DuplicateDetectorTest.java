@@ -26,7 +26,7 @@ class DuplicateDetectorTest {
 
     @Test
     void duplicatesAndWhatIsHeldOutElsewhereAreFoundByTheRowBefore() {
-        DuplicateDetector neighbours = new DuplicateDetector();
+        DuplicateDetector duplicates = new DuplicateDetector();
         List<Row> sorted = List.of(
                 withSchema(ValidatedRows.counted(RowStatus.TOO_LONG)),
                 row("a", "1", true),
@@ -37,7 +37,7 @@ class DuplicateDetectorTest {
                 row("b", "1", false),
                 row("b", "2", false));
 
-        assertThat(sorted.stream().map(neighbours::fate))
+        assertThat(sorted.stream().map(duplicates::status))
                 .containsExactly(
                         RowStatus.TOO_LONG,
                         RowStatus.HELD_OUT,

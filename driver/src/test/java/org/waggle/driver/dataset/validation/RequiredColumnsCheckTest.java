@@ -24,13 +24,13 @@ class RequiredColumnsCheckTest {
     private static final RequiredColumns PAIR =
             new RequiredColumns(false, true, false, new TreeMap<>(), new TreeMap<>());
 
-    private static void check(Dataset settings, RequiredColumns needs, String json, boolean heldOut) throws Exception {
+    private static void check(Dataset settings, RequiredColumns required, String json, boolean heldOut) throws Exception {
         JsonNode row = new ObjectMapper().readTree(json.replace('\'', '"'));
-        new RequiredColumnsCheck(settings, needs).check(row, new RowProblem(settings, true, false).of(row), heldOut);
+        new RequiredColumnsCheck(settings, required).check(row, new RowProblem(settings, true, false).of(row), heldOut);
     }
 
-    private static String reason(Dataset settings, RequiredColumns needs, String json) {
-        return catchThrowableOfType(BadRow.class, () -> check(settings, needs, json, false))
+    private static String reason(Dataset settings, RequiredColumns required, String json) {
+        return catchThrowableOfType(BadRow.class, () -> check(settings, required, json, false))
                 .reason();
     }
 

@@ -18,8 +18,8 @@ import org.waggle.executor.tokenizer.Tokenizer;
  */
 public final class BatchInvarianceCheck {
     private static final int TOKENS = 6;
-    private static final int MOST_APPENDED = 3;
-    private static final int[] COMPANY = {2, 3, 5, 8, 32};
+    private static final int MAX_APPENDED = 3;
+    private static final int[] BATCH_SIZES = {2, 3, 5, 8, 32};
     private static final SamplingSettings SETTINGS = new SamplingSettings(1, 0, 1, 0, TOKENS);
 
     private final Policy policy;
@@ -36,7 +36,7 @@ public final class BatchInvarianceCheck {
      */
     public OptionalInt firstDifference() {
         float[] alone = logp(1);
-        return Arrays.stream(COMPANY)
+        return Arrays.stream(BATCH_SIZES)
                 .filter(sequences -> !Arrays.equals(alone, logp(sequences)))
                 .findFirst();
     }
@@ -51,7 +51,7 @@ public final class BatchInvarianceCheck {
         float[] first = new float[TOKENS];
         int longest = prompts.get(sequences - 1).length;
         try (DecodingSession session =
-                        policy.session(new DecodingSpec(tokenizer, sequences, longest + MOST_APPENDED + TOKENS));
+                        policy.session(new DecodingSpec(tokenizer, sequences, longest + MAX_APPENDED + TOKENS));
                 DecodingSession.Prefix prefix = session.prefill(prompts)) {
             session.seat(prefix, slots, slots);
             for (int token = 0; token < TOKENS; token++) {
@@ -69,12 +69,12 @@ public final class BatchInvarianceCheck {
     private int[] prompt(int sequence) {
         int vocabulary = policy.shape().asText().vocabulary();
         return IntStream.range(0, 4 + sequence)
-                .map(place -> (31 * sequence + 7 * place) % vocabulary)
+                .map(index -> (31 * sequence + 7 * index) % vocabulary)
                 .toArray();
     }
 
     private int[] appended(int sequence) {
-        return Arrays.copyOf(prompt(sequence), 1 + sequence % MOST_APPENDED);
+        return Arrays.copyOf(prompt(sequence), 1 + sequence % MAX_APPENDED);
     }
 
     private static float[] uniforms(int sequences, int token) {

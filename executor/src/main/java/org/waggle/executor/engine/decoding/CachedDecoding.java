@@ -119,12 +119,12 @@ final class CachedDecoding implements DecodingSession {
     @Override
     public void seat(Prefix prefix, int[] rows, int[] slots) {
         ComputedPrompts prompts = (ComputedPrompts) prefix;
-        int[] places = new int[slots.length];
+        int[] indices = new int[slots.length];
         for (int i = 0; i < slots.length; i++) {
-            places[i] = table.row(slots[i]);
+            indices[i] = table.row(slots[i]);
             table.seat(slots[i], prompts.length(rows[i]));
         }
-        prompts.seat(cache, rows, places);
+        prompts.seat(cache, rows, indices);
     }
 
     @Override

@@ -91,7 +91,7 @@ public record DecodingBenchmark(int sequences, int promptTokens, int tokens) {
 
     private int[] prompt(int prompt, int vocabulary) {
         return IntStream.range(0, promptTokens)
-                .map(place -> (prompt + 7 * place) % vocabulary)
+                .map(index -> (prompt + 7 * index) % vocabulary)
                 .toArray();
     }
 

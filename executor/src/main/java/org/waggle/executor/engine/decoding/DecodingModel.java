@@ -60,9 +60,9 @@ final class DecodingModel {
     /** Returns the type that applies here, so that policies whose copies would be equal share one. */
     private DecodingPrecision type() {
         ComputeSettings settings = policy.settings();
-        DecodingPrecision asked = settings.decodingWeights();
+        DecodingPrecision requested = settings.decodingWeights();
         TorchRuntime runtime = TorchRuntime.instance();
-        boolean halves = (policy.tensors().isForLora() ? asked.forLora() : asked) == DecodingPrecision.FLOAT16
+        boolean halves = (policy.tensors().isForLora() ? requested.forLora() : requested) == DecodingPrecision.FLOAT16
                 && runtime.packsFloat16()
                 && runtime.computed(settings.precision(), settings.device()) == Precision.FLOAT32;
         return halves ? DecodingPrecision.FLOAT16 : DecodingPrecision.EXACT;

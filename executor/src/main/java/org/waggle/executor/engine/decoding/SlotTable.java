@@ -49,7 +49,7 @@ final class SlotTable {
     }
 
     /** Returns the number of tokens sampled since the slot's prompt or last append. */
-    int drawn(int slot) {
+    int sampledTokens(int slot) {
         return lengths[slot] - prompts[slot];
     }
 

@@ -53,7 +53,7 @@ final class StepRows {
         for (int i : own) {
             int row = row(i);
             feed.put(4 * rows + row, Math.min(uniforms[i], LARGEST_UNIFORM));
-            if (table.drawn(slots[i]) < settings.minTokens()) {
+            if (table.sampledTokens(slots[i]) < settings.minTokens()) {
                 feed.put(3 * rows + row, 1);
                 early = true;
             }

@@ -9,14 +9,14 @@ import org.waggle.executor.engine.TextShape;
 
 /** Shrinks a network for {@link TextShape#probe}: a small vocabulary, and layers up to the first with attention. */
 final class NetworkProbe {
-    private static final int MOST_VOCABULARY = 8_192;
-    private static final int LEAST_POSITIONS = 64;
+    private static final int MAX_VOCABULARY = 8_192;
+    private static final int MIN_POSITIONS = 64;
 
     private NetworkProbe() {}
 
     static Network of(Network network) {
-        int vocabulary = Math.min(MOST_VOCABULARY, network.vocabulary());
-        int positions = Math.max(LEAST_POSITIONS, network.maxPositions());
+        int vocabulary = Math.min(MAX_VOCABULARY, network.vocabulary());
+        int positions = Math.max(MIN_POSITIONS, network.maxPositions());
         Block outer = network.outer();
         List<Weight> weights = outer.weights().stream()
                 .map(weight -> resized(weight, network, vocabulary, positions))

@@ -35,11 +35,11 @@ import org.waggle.executor.engine.loaded.WeightConvention;
  * @param valueBias whether a decoder's value head has a bias
  */
 public record NetworkShape(Network network, boolean hasLmHead, int values, boolean valueBias) implements TextShape {
-    private static final int MOST_VALUES = 1 << 12;
+    private static final int MAX_VALUES = 1 << 12;
 
     /** Validates every range. */
     public NetworkShape {
-        Check.that(values >= 0 && values <= MOST_VALUES, "values", values, "must be in [0, %d]".formatted(MOST_VALUES));
+        Check.that(values >= 0 && values <= MAX_VALUES, "values", values, "must be in [0, %d]".formatted(MAX_VALUES));
         Check.that(hasLmHead || values > 0, "values", values, "must be >= 1 without an LM head");
     }
 

@@ -24,36 +24,36 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
     /**
      * Resolves the {@code --gpu} option to a GPU index.
      *
-     * @param asked an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any
+     * @param requested an index, {@value #NO_GPU}, or the empty string for the first usable GPU, if any
      * @return empty to compute on the CPU
      * @throws RunException if the requested GPU is not available
      */
-    public static OptionalInt gpu(String asked) {
-        if (asked.equals(NO_GPU) || (asked.isEmpty() && CudaDriver.gpus().isEmpty())) {
+    public static OptionalInt gpu(String requested) {
+        if (requested.equals(NO_GPU) || (requested.isEmpty() && CudaDriver.gpus().isEmpty())) {
             return OptionalInt.empty();
         }
         int there = loaded().gpus();
-        int number = asked.isEmpty() ? 0 : number(asked);
+        int number = requested.isEmpty() ? 0 : number(requested);
         if (number < there) {
             return OptionalInt.of(number);
         }
-        if (asked.isEmpty()) {
+        if (requested.isEmpty()) {
             return OptionalInt.empty();
         }
         throw new RunException(
                 FailureKind.RESOURCE,
                 there == 0
                         ? "Invalid --gpu: %s (no GPU is visible to libtorch; run waggle doctor for a fix)"
-                                .formatted(asked)
+                                .formatted(requested)
                         : "Invalid --gpu: %s (must be less than %d, the number of visible GPUs)"
-                                .formatted(asked, there));
+                                .formatted(requested, there));
     }
 
-    private static int number(String asked) {
-        if (!asked.matches("\\d{1,4}")) {
-            throw RunException.input("Invalid --gpu: %s (must be %s or a GPU index)", asked, NO_GPU);
+    private static int number(String requested) {
+        if (!requested.matches("\\d{1,4}")) {
+            throw RunException.input("Invalid --gpu: %s (must be %s or a GPU index)", requested, NO_GPU);
         }
-        return Integer.parseInt(asked);
+        return Integer.parseInt(requested);
     }
 
     /**

@@ -60,7 +60,7 @@ record LibtorchSource(String version, String flavor, String place) {
      * @throws RunException if there is no compatible libtorch, or a variable would make DJL load another
      */
     static LibtorchSource on(Machine machine) {
-        String wanted = wanted(machine.classes());
+        String wanted = requiredVersion(machine.classes());
         String folder = machine.variables().getOrDefault(FOLDER, "");
         return folder.isEmpty() ? inJar(wanted, machine) : inFolder(folder, wanted, machine);
     }
@@ -68,7 +68,7 @@ record LibtorchSource(String version, String flavor, String place) {
     private static LibtorchSource inJar(String wanted, Machine machine) {
         List<NativesJar> jars = NativesJar.on(machine.classes());
         Optional<NativesJar> chosen = NativesJar.chosen(jars, machine)
-                .filter(jar -> jar.objection(wanted, machine).isEmpty());
+                .filter(jar -> jar.findError(wanted, machine).isEmpty());
         if (chosen.isPresent()) {
             String version = machine.variables().getOrDefault(VERSION, "");
             if (!wanted.startsWith(version)) {
@@ -78,8 +78,8 @@ record LibtorchSource(String version, String flavor, String place) {
                     wanted, chosen.get().flavor(), chosen.get().place());
         }
         String refused = jars.stream()
-                .filter(jar -> !jar.objection(wanted, machine).isEmpty())
-                .map(jar -> "%s %s".formatted(jar.place(), jar.objection(wanted, machine)))
+                .filter(jar -> !jar.findError(wanted, machine).isEmpty())
+                .map(jar -> "%s %s".formatted(jar.place(), jar.findError(wanted, machine)))
                 .collect(Collectors.joining("; "));
         throw failure(
                 refused.isEmpty() ? "none on the class path, and no " + FOLDER : refused, wanted, machine.platform());
@@ -123,9 +123,9 @@ record LibtorchSource(String version, String flavor, String place) {
         if (!version.isEmpty() && !version.equals(wanted)) {
             throw overruled(VERSION, version, wanted, wanted);
         }
-        String asked = machine.variables().getOrDefault(FLAVOR, flavor);
-        if (!isBound(machine, asked)) {
-            throw overruled(FLAVOR, asked, flavor, wanted);
+        String requested = machine.variables().getOrDefault(FLAVOR, flavor);
+        if (!isBound(machine, requested)) {
+            throw overruled(FLAVOR, requested, flavor, wanted);
         }
     }
 
@@ -167,7 +167,7 @@ record LibtorchSource(String version, String flavor, String place) {
     }
 
     /** Returns the libtorch version that the JNI binding was built for, the first part of {@code 2.7.1-0.35.1}. */
-    private static String wanted(ClassLoader classes) {
+    private static String requiredVersion(ClassLoader classes) {
         String version = jniVersion(classes);
         return version.isEmpty() ? "of any version" : version.substring(0, version.indexOf('-'));
     }

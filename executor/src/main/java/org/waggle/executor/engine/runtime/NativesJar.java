@@ -44,7 +44,7 @@ record NativesJar(String place, String version, String flavor, String platform, 
     }
 
     /** Returns why this jar cannot be used, or the empty string if it can. */
-    String objection(String wanted, Machine machine) {
+    String findError(String wanted, Machine machine) {
         if (isEmpty) {
             return "is a download placeholder without libraries";
         }
@@ -74,13 +74,13 @@ record NativesJar(String place, String version, String flavor, String platform, 
     }
 
     private static NativesJar of(URL url) {
-        Properties said = properties(url);
+        Properties properties = properties(url);
         return new NativesJar(
                 place(url),
-                said.getProperty("version", ""),
-                said.getProperty("flavor", "cpu"),
-                said.getProperty("classifier", ""),
-                said.getProperty("placeholder") != null);
+                properties.getProperty("version", ""),
+                properties.getProperty("flavor", "cpu"),
+                properties.getProperty("classifier", ""),
+                properties.getProperty("placeholder") != null);
     }
 
     static Properties properties(URL url) {

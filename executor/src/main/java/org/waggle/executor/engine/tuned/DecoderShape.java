@@ -56,8 +56,8 @@ public record DecoderShape(
         boolean valueBias)
         implements TextShape {
     private static final int LARGEST = 1 << 24;
-    private static final int MOST_LAYERS = 1 << 12;
-    private static final int MOST_VALUES = 1 << 12;
+    private static final int MAX_LAYERS = 1 << 12;
+    private static final int MAX_VALUES = 1 << 12;
     private static final int PROBE_VOCABULARY = 8_192;
     private static final int PROBE_INTERMEDIATE = 4_096;
     private static final int PROBE_POSITIONS = 64;
@@ -75,7 +75,7 @@ public record DecoderShape(
         Check.that(headSize >= 2 && headSize % 2 == 0, "head-size", headSize, "must be even for rotary embeddings");
         Check.that(headSize <= LARGEST / heads, "head-size", headSize, "too large for heads " + heads);
         Check.that(normEpsilon > 0, "norm-epsilon", normEpsilon, "must be > 0");
-        Check.that(values >= 0 && values <= MOST_VALUES, "values", values, "must be in [0, %d]".formatted(MOST_VALUES));
+        Check.that(values >= 0 && values <= MAX_VALUES, "values", values, "must be in [0, %d]".formatted(MAX_VALUES));
         Check.that(hasLmHead || values > 0, "values", values, "must be >= 1 without an LM head");
         Check.that(variant.windows().size() == layers, "windows", variant.windows(), "must be one per layer");
         // Fails now, before any weight is read, if the rotary embedding does not fit the heads.
@@ -236,11 +236,11 @@ public record DecoderShape(
 
     /** Returns a number of layers after validating it, for callers that allocate per layer. */
     public static int requireLayers(int layers) {
-        inRange("layers", layers, MOST_LAYERS);
+        inRange("layers", layers, MAX_LAYERS);
         return layers;
     }
 
-    private static void inRange(String key, int value, int most) {
-        Check.that(value >= 1 && value <= most, key, value, "must be in [1, %d]".formatted(most));
+    private static void inRange(String key, int value, int max) {
+        Check.that(value >= 1 && value <= max, key, value, "must be in [1, %d]".formatted(max));
     }
 }

@@ -72,16 +72,16 @@ public final class TrlArguments {
                 WorkerMessages.json(ToolNotes.LISTS, completion.extra().getOrDefault(ToolNotes.LISTS, "[]"));
         // Turns that an expert took before the policy are not in the transcript.
         int skipped = results.size() - episode.turns().size();
-        int place = 0;
+        int index = 0;
         for (int turn = 0; turn < episode.turns().size(); turn++) {
             // Without tools, TRL parses nothing.
-            if (splitReasoning((ObjectNode) messages.get(place++), completion)
+            if (splitReasoning((ObjectNode) messages.get(index++), completion)
                     && episode.opening().has(Chats.TOOLS)) {
                 differences.add(TrlDifference.REASONING);
             }
             int observations = episode.turns().get(turn).observations().size();
-            for (int i = 0; i < observations && place < messages.size(); i++) {
-                passList(place++, results.path(skipped + turn).path(i));
+            for (int i = 0; i < observations && index < messages.size(); i++) {
+                passList(index++, results.path(skipped + turn).path(i));
             }
         }
         return messages;

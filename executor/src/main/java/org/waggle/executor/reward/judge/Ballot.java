@@ -25,8 +25,8 @@ record Ballot(List<Integer> places, int votes, Seed seed) {
                     Seed own = round.at(vote);
                     List<Integer> order = IntStream.range(0, group.size())
                             .boxed()
-                            .sorted(Comparator.comparingLong((Integer place) ->
-                                            own.at("order").at(place).bits())
+                            .sorted(Comparator.comparingLong((Integer index) ->
+                                            own.at("order").at(index).bits())
                                     .thenComparing(Comparator.naturalOrder()))
                             .toList();
                     return new Ballot(order, 1, own.at("reply"));

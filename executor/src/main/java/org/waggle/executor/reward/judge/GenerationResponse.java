@@ -20,7 +20,7 @@ public record GenerationResponse(String text, String flaw) {
     }
 
     /** Returns the text after any reasoning block. */
-    public String said() {
+    public String finalText() {
         int thought = text.lastIndexOf(THOUGHT);
         return (thought < 0 ? text : text.substring(thought + THOUGHT.length())).strip();
     }

@@ -73,7 +73,7 @@ public record JudgePrompt(
     public String of(Problem problem, List<String> completions, String criteria, VerdictLine line) {
         // A custom template requests reasoning itself, unless the recipe sets a style.
         boolean isBare = !template.isEmpty() && reasoning == JudgeReasoning.BRIEF;
-        return of(problem, completions, criteria, isBare ? line.wanted() : reasoning.instruction(line));
+        return of(problem, completions, criteria, isBare ? line.formatInstruction() : reasoning.instruction(line));
     }
 
     /** Returns the judging prompt with a custom instruction on the response format. */

@@ -14,10 +14,10 @@ public enum JudgeReasoning {
     /** Returns the instruction that ends the judge's prompt. */
     String instruction(VerdictLine line) {
         return switch (this) {
-            case BRIEF -> "Say why in a few sentences. " + line.wanted();
+            case BRIEF -> "Say why in a few sentences. " + line.formatInstruction();
             case PRINCIPLES ->
                 "After \"Principles:\", list the principles that matter for this problem, each with a weight. After"
-                        + " \"Critique:\", assess each reply by them. " + line.wanted();
+                        + " \"Critique:\", assess each reply by them. " + line.formatInstruction();
             case THINK ->
                 "Between <think> and </think>, choose the dimensions that matter, score each reply from 1 to 10 on"
                         + " each of them, and add up its scores. Then write, between <answer> and </answer>, only "
@@ -26,16 +26,16 @@ public enum JudgeReasoning {
     }
 
     /** Whether a response has the requested structure. A chat template may have opened the think tag. */
-    public boolean isFollowedBy(GenerationResponse reply) {
-        String text = reply.text();
+    public boolean isFollowedBy(GenerationResponse response) {
+        String text = response.text();
         return switch (this) {
             case BRIEF -> true;
             case PRINCIPLES -> text.toLowerCase(Locale.ROOT).contains("principles");
             case THINK ->
                 text.contains("</think>")
                         && text.indexOf("</think>") == text.lastIndexOf("</think>")
-                        && reply.said().startsWith("<answer>")
-                        && reply.said().endsWith("</answer>");
+                        && response.finalText().startsWith("<answer>")
+                        && response.finalText().endsWith("</answer>");
         };
     }
 }

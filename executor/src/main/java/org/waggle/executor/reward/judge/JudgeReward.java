@@ -190,7 +190,7 @@ public record JudgeReward(
     }
 
     @Override
-    public Optional<JudgeModel> asked() {
+    public Optional<JudgeModel> localModel() {
         return server.isEmpty()
                 ? Optional.of(new JudgeModel(
                         model, JudgeModel.Answer.WORDS, prompting, variables, precision, quantization, threads))
@@ -233,7 +233,7 @@ public record JudgeReward(
 
     /** Returns the model, local or served. */
     public TextGenerator generator() {
-        return asked().<TextGenerator>map(LocalGenerator::new)
+        return localModel().<TextGenerator>map(LocalGenerator::new)
                 .orElseGet(() -> new ServedGenerator(
                         new Service(server, headers, timeoutSeconds, retries),
                         new ChatRequests(model, variables, extraBody),

@@ -17,40 +17,40 @@ import org.waggle.executor.rollout.CollectedRollout;
 record LocalGenerator(JudgeModel model) implements TextGenerator {
 
     @Override
-    public List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings) {
-        return model.use(policy -> replies(policy, questions, settings));
+    public List<List<GenerationResponse>> responses(List<GenerationRequest> requests, SamplingSettings settings) {
+        return model.use(policy -> responses(policy, requests, settings));
     }
 
-    private static List<List<GenerationResponse>> replies(
+    private static List<List<GenerationResponse>> responses(
             OpenPolicy policy, List<GenerationRequest> questions, SamplingSettings settings) {
-        List<List<GenerationResponse>> replies = new ArrayList<>();
+        List<List<GenerationResponse>> responses = new ArrayList<>();
         List<Sampler.Request> requests = new ArrayList<>();
-        List<Integer> places = new ArrayList<>();
+        List<Integer> indices = new ArrayList<>();
         int positions = policy.spec().text().maxPositions();
-        for (GenerationRequest question : questions) {
-            Problem problem = new Problem("question", question.text(), "", Map.of());
+        for (GenerationRequest request : questions) {
+            Problem problem = new Problem("question", request.text(), "", Map.of());
             int[] tokens = policy.prompts().tokens(problem);
             if (tokens.length + settings.maxTokens() > positions) {
                 String flaw = ("Cannot run the LLM judge: the prompt (%d tokens) plus sampling.max-tokens (%d)"
                                 + " exceeds its context length (%d); lower sampling.max-tokens")
                         .formatted(tokens.length, settings.maxTokens(), positions);
-                replies.add(Collections.nCopies(question.replies(), new GenerationResponse("", flaw)));
+                responses.add(Collections.nCopies(request.replies(), new GenerationResponse("", flaw)));
                 continue;
             }
-            places.add(replies.size());
-            replies.add(List.of());
-            requests.add(new Sampler.Request(problem, tokens, 0, question.replies(), question.seed(), 0));
+            indices.add(responses.size());
+            responses.add(List.of());
+            requests.add(new Sampler.Request(problem, tokens, 0, request.replies(), request.seed(), 0));
         }
         List<List<Completion>> completions =
                 CollectedRollout.of(policy, requests, settings, JudgeModel.SLOTS, session -> session);
         for (int i = 0; i < completions.size(); i++) {
-            replies.set(
-                    places.get(i),
+            responses.set(
+                    indices.get(i),
                     completions.get(i).stream()
                             .map(completion -> GenerationResponse.of(
                                     completion.text(), completion.stop() == StopReason.LENGTH, settings.maxTokens()))
                             .toList());
         }
-        return replies;
+        return responses;
     }
 }

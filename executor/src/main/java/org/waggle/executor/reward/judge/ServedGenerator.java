@@ -38,13 +38,13 @@ record ServedGenerator(Service service, ChatRequests requests, int concurrency) 
     private record Limit(String url, int concurrency) {}
 
     @Override
-    public List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings) {
+    public List<List<GenerationResponse>> responses(List<GenerationRequest> questions, SamplingSettings settings) {
         ExecutorService pool = POOLS.computeIfAbsent(
                 new Limit(service.url(), concurrency), any -> Background.pool("waggle-judge", concurrency));
         List<List<Future<GenerationResponse>>> pending = questions.stream()
-                .map(question -> IntStream.range(0, question.replies())
+                .map(request -> IntStream.range(0, request.replies())
                         .mapToObj(vote ->
-                                requests.body(question.text(), question.seed().at(vote), settings))
+                                requests.body(request.text(), request.seed().at(vote), settings))
                         .map(body -> pool.submit(() -> reply(body, settings.maxTokens())))
                         .toList())
                 .toList();

@@ -21,7 +21,7 @@ import org.waggle.executor.gradient.ReasoningSteps;
 record StepPrefixes(Group group, List<String> texts, int[] counts, boolean areSteps) {
     static StepPrefixes of(Group group, ReasoningSteps steps) {
         List<List<String>> each = group.completions().stream()
-                .map(completion -> steps.beginnings(completion.text()))
+                .map(completion -> steps.prefixes(completion.text()))
                 .toList();
         return new StepPrefixes(
                 group,
@@ -33,10 +33,10 @@ record StepPrefixes(Group group, List<String> texts, int[] counts, boolean areSt
     /** Returns one ballot per text, seeded by sample and step so that it is independent of the others. */
     List<Ballot> ballots(int votes, Seed seed) {
         List<Ballot> ballots = new ArrayList<>();
-        for (int place = 0; place < counts.length; place++) {
-            Completion completion = group.completions().get(place);
+        for (int index = 0; index < counts.length; index++) {
+            Completion completion = group.completions().get(index);
             Seed own = seed.at(completion.sample());
-            for (int step = 0; step < counts[place]; step++) {
+            for (int step = 0; step < counts[index]; step++) {
                 ballots.add(new Ballot(List.of(ballots.size()), votes, areSteps ? own.at(step) : own));
             }
         }
@@ -44,7 +44,7 @@ record StepPrefixes(Group group, List<String> texts, int[] counts, boolean areSt
     }
 
     /** Reduces the texts' scores to one per completion: the minimum over its steps. */
-    Scores whole(Scores ofTexts) {
+    Scores perCompletion(Scores ofTexts) {
         if (!areSteps) {
             return ofTexts;
         }
@@ -52,13 +52,13 @@ record StepPrefixes(Group group, List<String> texts, int[] counts, boolean areSt
         double[][] steps = new double[counts.length][];
         List<Remark> remarks = new ArrayList<>();
         int from = 0;
-        for (int place = 0; place < counts.length; place++) {
-            Scores own = ofTexts.at(IntStream.range(from, from + counts[place]).toArray());
-            steps[place] = own.values();
+        for (int index = 0; index < counts.length; index++) {
+            Scores own = ofTexts.at(IntStream.range(from, from + counts[index]).toArray());
+            steps[index] = own.values();
             // NaN if any step has no score.
-            least[place] = DoubleStream.of(steps[place]).min().orElseThrow();
+            least[index] = DoubleStream.of(steps[index]).min().orElseThrow();
             remarks.add(joined(own.remarks()));
-            from += counts[place];
+            from += counts[index];
         }
         return new Scores(least, steps, remarks);
     }

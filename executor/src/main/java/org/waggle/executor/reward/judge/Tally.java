@@ -14,43 +14,43 @@ final class Tally {
     private final int votes;
     private final double[] sums;
     private final int[] read;
-    private final String[] objections;
+    private final String[] findErrors;
     private final List<List<String>> words = new ArrayList<>();
 
     Tally(int completions, int votes) {
         this.votes = votes;
         sums = new double[completions];
         read = new int[completions];
-        objections = new String[completions];
-        for (int place = 0; place < completions; place++) {
-            objections[place] = "";
+        findErrors = new String[completions];
+        for (int index = 0; index < completions; index++) {
+            findErrors[index] = "";
             words.add(new ArrayList<>());
         }
     }
 
     /** Records one response's verdicts, mapping them from display order back to the original order. */
-    void add(Ballot ballot, GenerationResponse reply, VerdictLine line) {
-        Optional<double[]> scores = line.scores(reply);
+    void add(Ballot ballot, GenerationResponse response, VerdictLine line) {
+        Optional<double[]> scores = line.scores(response);
         for (int shown = 0; shown < ballot.places().size(); shown++) {
-            int place = ballot.places().get(shown);
+            int index = ballot.places().get(shown);
             if (scores.isPresent()) {
-                sums[place] += scores.get()[shown];
-                read[place]++;
-            } else if (objections[place].isEmpty()) {
-                objections[place] = line.objection(reply);
+                sums[index] += scores.get()[shown];
+                read[index]++;
+            } else if (findErrors[index].isEmpty()) {
+                findErrors[index] = line.findError(response);
             }
             String as = ballot.places().size() == 1 ? "" : "(This is reply %d.) ".formatted(shown + 1);
-            words.get(place).add(as + kept(reply.text()));
+            words.get(index).add(as + kept(response.text()));
         }
     }
 
     /** Truncates a long text from the left, because the verdict is at the end. */
     private String kept(String text) {
-        int most = KEPT / votes;
-        if (text.length() <= most) {
+        int max = KEPT / votes;
+        if (text.length() <= max) {
             return text;
         }
-        int from = text.length() - most;
+        int from = text.length() - max;
         return "…" + text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from);
     }
 
@@ -62,13 +62,13 @@ final class Tally {
     Scores scores(String criteria) {
         double[] scores = new double[sums.length];
         List<Remark> remarks = new ArrayList<>();
-        for (int place = 0; place < scores.length; place++) {
-            scores[place] = read[place] == 0 ? Double.NaN : sums[place] / read[place];
-            List<String> said = new ArrayList<>(words.get(place));
+        for (int index = 0; index < scores.length; index++) {
+            scores[index] = read[index] == 0 ? Double.NaN : sums[index] / read[index];
+            List<String> said = new ArrayList<>(words.get(index));
             if (!criteria.isEmpty()) {
                 said.add(0, "Criteria:\n" + kept(criteria));
             }
-            remarks.add(new Remark(String.join("\n\n---\n\n", said), read[place] == 0 ? objections[place] : ""));
+            remarks.add(new Remark(String.join("\n\n---\n\n", said), read[index] == 0 ? findErrors[index] : ""));
         }
         return new Scores(scores, new double[scores.length][0], remarks);
     }

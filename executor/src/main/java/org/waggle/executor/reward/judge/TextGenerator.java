@@ -7,11 +7,11 @@ import org.waggle.common.data.Seed;
 /** Generates text with a local or served language model. */
 public interface TextGenerator {
     /** Returns the responses in order, [questions][responses]. Deterministic for a local model. */
-    List<List<GenerationResponse>> replies(List<GenerationRequest> questions, SamplingSettings settings);
+    List<List<GenerationResponse>> responses(List<GenerationRequest> requests, SamplingSettings settings);
 
     /** Generates a single response. */
-    default GenerationResponse reply(String prompt, Seed seed, SamplingSettings settings) {
-        return replies(List.of(new GenerationRequest(prompt, 1, seed)), settings)
+    default GenerationResponse response(String prompt, Seed seed, SamplingSettings settings) {
+        return responses(List.of(new GenerationRequest(prompt, 1, seed)), settings)
                 .get(0)
                 .get(0);
     }

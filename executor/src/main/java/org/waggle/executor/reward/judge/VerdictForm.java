@@ -12,7 +12,7 @@ import org.waggle.common.spi.Component;
 /** The format of an LLM judge's verdict, and its mapping to a score. */
 public sealed interface VerdictForm extends Component {
     /** Describes the format for the judge's prompt. */
-    String wanted();
+    String formatInstruction();
 
     /** Returns a verdict's score in [0, 1]; empty if the text is not a valid verdict. */
     OptionalDouble score(String verdict);
@@ -24,7 +24,7 @@ public sealed interface VerdictForm extends Component {
     @Doc("A binary verdict: yes scores 1, no scores 0.")
     record YesNo() implements VerdictForm {
         @Override
-        public String wanted() {
+        public String formatInstruction() {
             return "yes or no";
         }
 
@@ -66,7 +66,7 @@ public sealed interface VerdictForm extends Component {
         }
 
         @Override
-        public String wanted() {
+        public String formatInstruction() {
             return "a whole number from %d (worst) to %d (best)".formatted(from, to);
         }
 

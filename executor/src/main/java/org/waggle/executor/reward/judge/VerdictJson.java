@@ -23,7 +23,7 @@ final class VerdictJson {
             .build();
 
     /** Bounds the time spent on a response full of braces. */
-    private static final int MOST_BRACES = 64;
+    private static final int MAX_BRACES = 64;
 
     /** By precedence: beside a verdict, {@code answer} is more likely a quote of the completion. */
     private static final List<Pattern> KEYS = List.of(
@@ -36,7 +36,7 @@ final class VerdictJson {
     /** Returns the values of the object's verdict fields; empty if the text does not end with a JSON object. */
     static Optional<List<String>> candidates(String text) {
         int start = text.endsWith("}") ? text.lastIndexOf('{') : -1;
-        for (int tried = 0; start >= 0 && tried < MOST_BRACES; tried++) {
+        for (int tried = 0; start >= 0 && tried < MAX_BRACES; tried++) {
             try {
                 return Optional.of(fields(JSON.readTree(text.substring(start))));
             } catch (JsonProcessingException e) {

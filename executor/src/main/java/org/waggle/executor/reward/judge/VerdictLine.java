@@ -19,16 +19,16 @@ public record VerdictLine(VerdictForm form, int completions) {
     private static final int SHOWN = 80;
 
     /** Returns the format instruction for the judge's prompt. */
-    public String wanted() {
+    public String formatInstruction() {
         return "End with a line that has only " + content();
     }
 
     /** Describes the line's content, as the end of a sentence. */
     String content() {
         return completions == 1
-                ? form.wanted() + "."
+                ? form.formatInstruction() + "."
                 : "%d verdicts with commas between them, one for each reply in the order above. A verdict is %s."
-                        .formatted(completions, form.wanted());
+                        .formatted(completions, form.formatInstruction());
     }
 
     /** Returns the line for scores in [0, 1], [completions]. */
@@ -37,11 +37,11 @@ public record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns the scores in a response, [completions]; empty if a verdict is missing, invalid or contradicted. */
-    public Optional<double[]> scores(GenerationResponse reply) {
-        if (!reply.flaw().isEmpty()) {
+    public Optional<double[]> scores(GenerationResponse response) {
+        if (!response.flaw().isEmpty()) {
             return Optional.empty();
         }
-        List<double[]> readings = VerdictText.candidates(reply.said(), completions).stream()
+        List<double[]> readings = VerdictText.candidates(response.finalText(), completions).stream()
                 .flatMap(candidate -> scores(candidate).stream())
                 .toList();
         return readings.stream()
@@ -67,20 +67,20 @@ public record VerdictLine(VerdictForm form, int completions) {
     }
 
     /** Returns a message that explains why a response has no scores. */
-    public String objection(GenerationResponse reply) {
-        String last = last(reply);
+    public String findError(GenerationResponse response) {
+        String last = last(response);
         String shown = last.length() <= SHOWN ? last : "…" + last.substring(last.length() - SHOWN);
-        return reply.flaw().isEmpty()
+        return response.flaw().isEmpty()
                 ? "Cannot read the judge's verdict: its last line is '%s' (must have only %s%s)"
                         .formatted(
                                 OneLine.of(shown),
                                 completions == 1 ? "" : completions + " verdicts, each ",
-                                form.wanted())
-                : reply.flaw();
+                                form.formatInstruction())
+                : response.flaw();
     }
 
-    private static String last(GenerationResponse reply) {
-        String said = reply.said();
-        return said.substring(said.lastIndexOf('\n') + 1).strip();
+    private static String last(GenerationResponse response) {
+        String text = response.finalText();
+        return text.substring(text.lastIndexOf('\n') + 1).strip();
     }
 }

@@ -28,21 +28,21 @@ record Voting(JudgeReward judge, TextGenerator generator) {
             return Scores.of();
         }
         GenerationResponse rubric = rubric(group.problem(), seed);
-        if (rubric.said().isEmpty() && !rubric.flaw().isEmpty()) {
+        if (rubric.finalText().isEmpty() && !rubric.flaw().isEmpty()) {
             return redacted(JudgeReward.failed(group.size(), rubric.flaw()));
         }
         StepPrefixes shown = StepPrefixes.of(group, new ReasoningSteps(judge.separator()));
         Tally tally = new Tally(shown.texts().size(), judge.votes());
-        for (List<Vote> votes : votes(shown, rubric.said(), seed)) {
+        for (List<Vote> votes : votes(shown, rubric.finalText(), seed)) {
             filter.apply(votes).forEach(vote -> tally.add(vote.ballot(), vote.reply(), vote.line()));
         }
-        return redacted(shown.whole(tally.scores(rubric.said())));
+        return redacted(shown.perCompletion(tally.scores(rubric.finalText())));
     }
 
     /** Sampled with the problem's seed alone, so that it is the same whichever of its completions are judged. */
     private GenerationResponse rubric(Problem problem, Seed seed) {
         return judge.criteria()
-                ? generator.reply(judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
+                ? generator.response(judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
                 : new GenerationResponse("", "");
     }
 
@@ -52,17 +52,17 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         VerdictLine line = new VerdictLine(judge.verdict(), judge.compares() ? group.size() : 1);
         List<Ballot> ballots =
                 judge.compares() ? Ballot.together(group, judge.votes(), seed) : shown.ballots(judge.votes(), seed);
-        List<GenerationRequest> questions = new ArrayList<>();
+        List<GenerationRequest> requests = new ArrayList<>();
         for (Ballot ballot : ballots) {
             List<String> texts =
                     ballot.places().stream().map(shown.texts()::get).toList();
             String prompt = judge.text().of(group.problem(), texts, rubric, line);
-            questions.add(new GenerationRequest(prompt, ballot.votes(), ballot.seed()));
+            requests.add(new GenerationRequest(prompt, ballot.votes(), ballot.seed()));
         }
-        List<List<GenerationResponse>> replies = generator.replies(questions, judge.settings(judge.votes()));
+        List<List<GenerationResponse>> responses = generator.responses(requests, judge.settings(judge.votes()));
         List<List<Vote>> votes = IntStream.range(0, ballots.size())
-                .mapToObj(i -> replies.get(i).stream()
-                        .map(reply -> new Vote(ballots.get(i), questions.get(i).text(), reply, line))
+                .mapToObj(i -> responses.get(i).stream()
+                        .map(response -> new Vote(ballots.get(i), requests.get(i).text(), response, line))
                         .toList())
                 .toList();
         return judge.compares() ? List.of(votes.stream().flatMap(List::stream).toList()) : votes;

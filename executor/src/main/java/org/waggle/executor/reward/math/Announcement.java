@@ -29,14 +29,14 @@ final class Announcement {
     private static final int FARTHEST = 100;
 
     private static final int LONGEST = 150;
-    private static final int MOST = 50;
+    private static final int LIMIT = 50;
 
     private Announcement() {}
 
     /** Returns the first answer after the last announcement. */
     static Optional<MathExpression> in(String text, List<Candidate> candidates) {
         int end = last(text);
-        return end < 0 ? Optional.empty() : AnswerFinder.bare(line(text, end)).or(() -> behind(text, end, candidates));
+        return end < 0 ? Optional.empty() : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
     }
 
     /** Returns the announced answer of a text without numbers, or the whole text if none is announced. */
@@ -55,7 +55,7 @@ final class Announcement {
     /** Returns the end index of the last announcement, or -1. */
     private static int last(String text) {
         int from = text.length();
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < LIMIT; i++) {
             from = lastAnswer(text, from - 1);
             if (from < 0) {
                 return -1;
@@ -92,7 +92,7 @@ final class Announcement {
      * Returns the next candidate if it directly follows the announcement, or if no later line has one. {@code Answer:
      * First, we …} introduces a worked solution, whose answer comes at the end.
      */
-    private static Optional<MathExpression> behind(String text, int end, List<Candidate> candidates) {
+    private static Optional<MathExpression> following(String text, int end, List<Candidate> candidates) {
         List<Candidate> near = candidates.stream()
                 .filter(candidate -> candidate.start() >= end && !isContinued(text, candidate))
                 .toList();

@@ -33,9 +33,9 @@ final class AnswerFinder {
     static String answering(String text) {
         // The opening tag may be in the prompt, so look only for the closing one.
         int thought = text.lastIndexOf(THOUGHT);
-        String behind = thought < 0 ? text : text.substring(thought + THOUGHT.length());
-        String said = behind.isBlank() ? text : behind;
-        return AnswerTag.last(said).orElse(said).strip();
+        String after = thought < 0 ? text : text.substring(thought + THOUGHT.length());
+        String value = after.isBlank() ? text : after;
+        return AnswerTag.last(value).orElse(value).strip();
     }
 
     /** Finds and parses the final answer in a result of {@link #answering}. */
@@ -93,7 +93,7 @@ final class AnswerFinder {
         List<Candidate> all = new ArrayList<>(candidates);
         all.addAll(PlainNumbers.in(plain));
         all.addAll(PlainFormulas.in(plain));
-        List<Candidate> meant = Remarks.without(text, all);
-        return Announcement.in(text, meant).or(() -> Parts.last(text, meant));
+        List<Candidate> relevant = Remarks.without(text, all);
+        return Announcement.in(text, relevant).or(() -> Parts.last(text, relevant));
     }
 }

@@ -47,10 +47,10 @@ final class Boxes {
                         box.start(), end, () -> Optional.of(Suffix.applied(Latex.read(inside), text, end))));
             }
         }
-        List<Candidate> meant = boxes.stream()
+        List<Candidate> relevant = boxes.stream()
                 .filter(each -> !Exclusions.excludesBox(text, each.start(), each.end()))
                 .toList();
-        return Parts.last(text, meant);
+        return Parts.last(text, relevant);
     }
 
     /** Whether a box begins at a character offset. */

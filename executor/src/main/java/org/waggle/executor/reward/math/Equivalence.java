@@ -15,7 +15,7 @@ final class Equivalence {
     /** A run of at least this many letters is a word, not a product of variables. */
     private static final int WORD = 4;
 
-    private static final int MOST_ITEMS = 100;
+    private static final int MAX_ITEMS = 100;
 
     private Equivalence() {}
 
@@ -23,30 +23,30 @@ final class Equivalence {
     static boolean agree(MathExpression reference, MathExpression answer) {
         MathExpression wanted = unwrapped(Signs.expanded(reference));
         MathExpression given = unwrapped(Signs.expanded(answer));
-        if (wanted instanceof Relation asked
-                && given instanceof Relation said
-                && asked.isAssignment()
-                && said.isEquation()
-                && asked.first().equals(said.first())) {
-            return equal(asked.last(), said.last());
+        if (wanted instanceof Relation expected
+                && given instanceof Relation actual
+                && expected.isAssignment()
+                && actual.isEquation()
+                && expected.first().equals(actual.first())) {
+            return equal(expected.last(), actual.last());
         }
-        if (wanted instanceof Items asked
-                && given instanceof Items said
-                && isNamed(asked)
-                && !said.items().stream().anyMatch(Relation.class::isInstance)) {
-            return sameOrder(lasts(asked), said.items());
+        if (wanted instanceof Items expected
+                && given instanceof Items actual
+                && isNamed(expected)
+                && !actual.items().stream().anyMatch(Relation.class::isInstance)) {
+            return sameOrder(lasts(expected), actual.items());
         }
-        if (given instanceof Items said
-                && isNamed(said)
-                && wanted instanceof Items asked
-                && !asked.items().stream().anyMatch(Relation.class::isInstance)) {
-            return sameOrder(asked.items(), lasts(said));
+        if (given instanceof Items actual
+                && isNamed(actual)
+                && wanted instanceof Items expected
+                && !expected.items().stream().anyMatch(Relation.class::isInstance)) {
+            return sameOrder(expected.items(), lasts(actual));
         }
-        if (given instanceof Relation said && said.isEquation() && !isEquation(wanted)) {
-            return equal(wanted, said.last());
+        if (given instanceof Relation actual && actual.isEquation() && !isEquation(wanted)) {
+            return equal(wanted, actual.last());
         }
-        if (wanted instanceof Relation asked && asked.isAssignment() && !isEquation(given)) {
-            return equal(asked.last(), given);
+        if (wanted instanceof Relation expected && expected.isAssignment() && !isEquation(given)) {
+            return equal(expected.last(), given);
         }
         return equal(wanted, given);
     }
@@ -88,10 +88,10 @@ final class Equivalence {
         if (left.equals(right)) {
             return true;
         }
-        if (left instanceof Relation asked) {
-            return right instanceof Relation said
-                    ? Relations.equal(asked, said)
-                    : Relations.interval(asked)
+        if (left instanceof Relation expected) {
+            return right instanceof Relation actual
+                    ? Relations.equal(expected, actual)
+                    : Relations.interval(expected)
                             .filter(range -> equal(range, right))
                             .isPresent();
         }
@@ -175,8 +175,8 @@ final class Equivalence {
     }
 
     private static boolean sameSet(List<MathExpression> left, List<MathExpression> right) {
-        return left.size() <= MOST_ITEMS
-                && right.size() <= MOST_ITEMS
+        return left.size() <= MAX_ITEMS
+                && right.size() <= MAX_ITEMS
                 && left.stream().allMatch(one -> right.stream().anyMatch(other -> equal(one, other)))
                 && right.stream().allMatch(one -> left.stream().anyMatch(other -> equal(other, one)));
     }

@@ -56,10 +56,10 @@ final class Latex {
      */
     private static Optional<MathExpression> only(String text) {
         List<Candidate> numbers = PlainNumbers.in(text);
-        List<Candidate> meant = numbers.stream()
+        List<Candidate> relevant = numbers.stream()
                 .filter(number -> !Exclusions.excludes(text, number))
                 .toList();
-        return Parts.last(text, meant).filter(value -> numbers.size() == 1 || value instanceof Items);
+        return Parts.last(text, relevant).filter(value -> numbers.size() == 1 || value instanceof Items);
     }
 
     /** True for {@code 5 apples} and {@code $5}. */

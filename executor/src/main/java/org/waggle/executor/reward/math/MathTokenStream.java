@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A cursor over tokens, which also limits the parser's recursion depth. */
 final class MathTokenStream {
-    private static final int DEEPEST = 100;
+    private static final int MAX_DEPTH = 100;
     private static final String END = "";
 
     private final List<String> tokens;
@@ -64,7 +64,7 @@ final class MathTokenStream {
 
     /** Increments the recursion depth; throws if it exceeds the limit. */
     void deeper() {
-        if (++depth > DEEPEST) {
+        if (++depth > MAX_DEPTH) {
             throw unreadable();
         }
     }

@@ -163,12 +163,12 @@ final class NumericEvaluation {
     }
 
     private Apcomplex factorial(Apcomplex x) {
-        return ApintMath.factorial(whole(x)).precision(digits);
+        return ApintMath.factorial(integer(x)).precision(digits);
     }
 
     private Apcomplex binomial(Apcomplex n, Apcomplex k) {
-        int of = whole(n);
-        int chosen = whole(k);
+        int of = integer(n);
+        int chosen = integer(k);
         if (chosen > of) {
             return Apcomplex.ZERO;
         }
@@ -176,7 +176,7 @@ final class NumericEvaluation {
         return ApintMath.factorial(of).divide(both).precision(digits);
     }
 
-    private static int whole(Apcomplex x) {
+    private static int integer(Apcomplex x) {
         if (!x.isInteger() || real(x).signum() < 0 || real(x).doubleValue() > LARGEST_FACTORIAL) {
             throw new ArithmeticException("not a small integer");
         }

@@ -102,13 +102,13 @@ final class Parts {
         boolean isCommaAlone = ",;".contains(joint.group(1)) && joint.group(2).isBlank();
         return !isCommaAlone
                 || (isLatex(first) && isLatex(second))
-                || END_OF_ITEM.matcher(behind(second)).find();
+                || END_OF_ITEM.matcher(textAfter(second)).find();
     }
 
     /** Returns whether two candidates form a compound quantity or a list of counted things. */
     private boolean isBeside(Candidate first, Candidate second) {
         return (LARGER_UNIT.matches(text.substring(first.end(), second.start()))
-                        && SMALLER_UNIT.matcher(behind(second)).find())
+                        && SMALLER_UNIT.matcher(textAfter(second)).find())
                 || THINGS.matcher(text.substring(first.end(), Math.min(text.length(), first.end() + 2 * LONGEST_JOINT)))
                         .find();
     }
@@ -122,15 +122,15 @@ final class Parts {
         return text.substring(Math.max(0, candidate.start() - LONGEST_NAME), candidate.start());
     }
 
-    private String behind(Candidate candidate) {
+    private String textAfter(Candidate candidate) {
         return text.substring(candidate.end(), Math.min(text.length(), candidate.end() + LONGEST_NAME));
     }
 
     private MathExpression together(List<Candidate> parts, List<MathExpression> values) {
         List<MathExpression> items = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
-            int place = parts.get(0).start() < parts.get(1).start() ? i : parts.size() - 1 - i;
-            flat(named(parts.get(place), values.get(place))).forEach(items::add);
+            int index = parts.get(0).start() < parts.get(1).start() ? i : parts.size() - 1 - i;
+            flat(named(parts.get(index), values.get(index))).forEach(items::add);
         }
         return new Items(Items.LIST, items);
     }

@@ -53,13 +53,13 @@ final class SpelledScales {
         StringBuilder written = new StringBuilder();
         while (spelled.find()) {
             String scaled = spelled.group(1) + digits(spelled.group(2), spelled.group(5)) + text(spelled.group(3));
-            spelled.appendReplacement(written, Matcher.quoteReplacement(scaled + behind(spelled)));
+            spelled.appendReplacement(written, Matcher.quoteReplacement(scaled + textAfter(spelled)));
         }
         return spelled.appendTail(written).toString();
     }
 
     /** Returns the matched text to keep after the number, dropping a LaTeX text command that held only scale words. */
-    private static String behind(Matcher spelled) {
+    private static String textAfter(Matcher spelled) {
         boolean isAllOfCommand = spelled.group(4) != null && spelled.group(6).equals("}");
         return isAllOfCommand ? "" : text(spelled.group(4)) + spelled.group(6);
     }

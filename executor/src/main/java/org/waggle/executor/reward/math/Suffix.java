@@ -22,12 +22,12 @@ final class Suffix {
     /** Applies any suffix at index {@code end} of the text to the value. */
     static MathExpression applied(MathExpression value, String text, int end) {
         String all = text.substring(end, Math.min(text.length(), end + LONGEST));
-        String behind = CLOSING.matcher(all).replaceFirst("");
-        if (PERCENT.matcher(behind).find()) {
+        String after = CLOSING.matcher(all).replaceFirst("");
+        if (PERCENT.matcher(after).find()) {
             return Call.of("%", value);
         }
-        Matcher scale = SCALE.matcher(behind);
-        return scale.find() ? scaled(value, SpelledScales.zeros(scale.group(1))) : Units.applied(value, behind);
+        Matcher scale = SCALE.matcher(after);
+        return scale.find() ? scaled(value, SpelledScales.zeros(scale.group(1))) : Units.applied(value, after);
     }
 
     /**

@@ -16,13 +16,13 @@ final class Units {
     private static final String CENTS = "¢";
     private static final Set<String> HALVES = Set.of("am", "pm");
 
-    private static final Pattern BEHIND = Pattern.compile("(?i)^(?:(cents?\\b|¢)|([ap])\\.? ?m\\b)");
+    private static final Pattern SUFFIX = Pattern.compile("(?i)^(?:(cents?\\b|¢)|([ap])\\.? ?m\\b)");
 
     private Units() {}
 
     /** Attaches any unit at the start of the following text to the value. */
-    static MathExpression applied(MathExpression value, String behind) {
-        Matcher unit = BEHIND.matcher(behind);
+    static MathExpression applied(MathExpression value, String after) {
+        Matcher unit = SUFFIX.matcher(after);
         if (!unit.find()) {
             return value;
         }

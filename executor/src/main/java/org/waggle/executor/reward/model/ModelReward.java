@@ -204,7 +204,7 @@ public record ModelReward(
     }
 
     @Override
-    public Optional<JudgeModel> asked() {
+    public Optional<JudgeModel> localModel() {
         return Optional.of(opened());
     }
 
@@ -222,7 +222,7 @@ public record ModelReward(
     }
 
     /** Applies the prompt template to the last user message. */
-    private Problem asked(Problem problem) {
+    private Problem templated(Problem problem) {
         if (prompt.equals("{prompt}")) {
             return problem;
         }
@@ -238,7 +238,7 @@ public record ModelReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return opened().use(open -> new RewardScorer(this, open).score(asked(group.problem()), texts(group)));
+        return opened().use(open -> new RewardScorer(this, open).score(templated(group.problem()), texts(group)));
     }
 
     /** A completion's score as log-odds, and the final hidden state that it was read from, [hidden]. */
@@ -246,7 +246,7 @@ public record ModelReward(
 
     /** Returns each completion's score and hidden state; the model must be a decoder, without a separator. */
     public List<Embedded> embed(Group group) {
-        return opened().use(open -> new RewardScorer(this, open).embed(asked(group.problem()), texts(group)));
+        return opened().use(open -> new RewardScorer(this, open).embed(templated(group.problem()), texts(group)));
     }
 
     private static List<String> texts(Group group) {

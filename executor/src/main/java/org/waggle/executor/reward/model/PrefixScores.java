@@ -52,7 +52,7 @@ public record PrefixScores(ModelReward reward) implements Serializable {
     }
 
     private JudgeModel model() {
-        return reward.asked().orElseThrow();
+        return reward.localModel().orElseThrow();
     }
 
     /** Combines [labels][tokens + 1] into [tokens + 1]. */

@@ -84,9 +84,9 @@ final class RewardScorer {
     }
 
     private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
-        CompletionEncoder replies = new CompletionEncoder(prompts);
+        CompletionEncoder encoder = new CompletionEncoder(prompts);
         List<TrainingSequence> sequences =
-                completions.stream().map(text -> replies.reply(problem, text)).toList();
+                completions.stream().map(text -> encoder.completion(problem, text)).toList();
         JudgeModel.requireFits(
                 sequences, "reward model " + reward.model(), model.spec().text());
         return sequences;

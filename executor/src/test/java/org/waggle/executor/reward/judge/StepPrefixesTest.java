@@ -64,7 +64,7 @@ class StepPrefixesTest {
     @Test
     void aCompletionIsAsGoodAsItsWorstStep() {
         Scores whole = StepPrefixes.of(group("7\n15", "15", "8\n2"), new ReasoningSteps("\n"))
-                .whole(scores(1, 0.4, 0.8, 1, Double.NaN));
+                .perCompletion(scores(1, 0.4, 0.8, 1, Double.NaN));
         assertThat(whole.values()).containsExactly(0.4, 0.8, Double.NaN);
         assertThat(Stream.of(whole.steps()).map(double[]::clone))
                 .containsExactly(new double[] {1, 0.4}, new double[] {0.8}, new double[] {1, Double.NaN});
@@ -81,6 +81,6 @@ class StepPrefixesTest {
         assertThat(shown.texts()).containsExactly("7\n15", "15");
         assertThat(shown.ballots(1, SEED))
                 .containsExactly(new Ballot(List.of(0), 1, SEED.at(0)), new Ballot(List.of(1), 1, SEED.at(1)));
-        assertThat(shown.whole(scores(1, 0)).steps()).isDeepEqualTo(new double[][] {{}, {}});
+        assertThat(shown.perCompletion(scores(1, 0)).steps()).isDeepEqualTo(new double[][] {{}, {}});
     }
 }

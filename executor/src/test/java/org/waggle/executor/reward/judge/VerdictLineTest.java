@@ -114,24 +114,24 @@ class VerdictLineTest {
         assertThat(three.scores(reply("1, 4"))).isEmpty();
         assertThat(three.scores(reply("1, 4, 0, 2"))).isEmpty();
         assertThat(three.scores(reply("1, 4, 5"))).isEmpty();
-        assertThat(three.wanted()).contains("3 verdicts", "from 0 (worst) to 4 (best)");
+        assertThat(three.formatInstruction()).contains("3 verdicts", "from 0 (worst) to 4 (best)");
     }
 
     @Test
     void aReplyThatWasCutOffDoesNotCountWhateverItEndsWith() {
         GenerationResponse cut = GenerationResponse.of("It says: yes", true, 9);
         assertThat(YES_NO.scores(new GenerationResponse("yes", cut.flaw()))).isEmpty();
-        assertThat(YES_NO.objection(cut))
+        assertThat(YES_NO.findError(cut))
                 .isEqualTo("Cannot read the judge's verdict: its response was truncated after 9 tokens (raise"
                         + " sampling.max-tokens)");
     }
 
     @Test
     void whatIsWrongIsToldInOneShortLine() {
-        assertThat(YES_NO.objection(reply("yes\nI can't say")))
+        assertThat(YES_NO.findError(reply("yes\nI can't say")))
                 .isEqualTo(
                         "Cannot read the judge's verdict: its last line is 'I can't say' (must have only yes or no)");
-        assertThat(GRADE.objection(reply("x".repeat(1 << 20))))
+        assertThat(GRADE.findError(reply("x".repeat(1 << 20))))
                 .hasSizeLessThan(250)
                 .endsWith("xxx' (must have only a whole number from 1 (worst) to 10 (best))");
     }

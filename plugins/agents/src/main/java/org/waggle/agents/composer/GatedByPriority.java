@@ -69,13 +69,13 @@ public record GatedByPriority(
         return gate == null ? 0 : gate.priority();
     }
 
-    private boolean isOpen(int priority, SortedMap<String, Scores> channels, int place) {
+    private boolean isOpen(int priority, SortedMap<String, Scores> channels, int index) {
         return channels.entrySet().stream().allMatch(channel -> {
             Gate gate = gates.get(channel.getKey());
             return gate == null
                     || gate.priority() <= priority
-                    || !channel.getValue().applies(place)
-                    || channel.getValue().values()[place] >= gate.threshold();
+                    || !channel.getValue().applies(index)
+                    || channel.getValue().values()[index] >= gate.threshold();
         });
     }
 

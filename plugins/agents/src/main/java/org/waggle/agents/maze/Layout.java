@@ -25,7 +25,7 @@ record Layout(int size, Cell key, Cell exit, Cell start) {
     }
 
     /** Draws the start, and the key and exit unless {@code goals} has them. Empty if two cells coincide. */
-    static Optional<Layout> drawn(int size, String goals, Seed seed) {
+    static Optional<Layout> sample(int size, String goals, Seed seed) {
         Function<String, Cell> cell = name -> new Cell(
                 (int) seed.at(name).at(0).below(size), (int) seed.at(name).at(1).below(size));
         Cell key = goals.isEmpty() ? cell.apply("key") : Cell.parse(goals);

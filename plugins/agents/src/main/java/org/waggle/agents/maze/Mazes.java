@@ -47,8 +47,8 @@ public record Mazes(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
-        Layout maze = question(seed, split, each -> Layout.drawn(side, goals, each));
+    public Problem sample(Seed seed, Split split) {
+        Layout maze = question(seed, split, each -> Layout.sample(side, goals, each));
         return new Problem(
                 maze.toString(), maze.toString(), String.valueOf(maze.start().towards(maze.key())), Map.of());
     }

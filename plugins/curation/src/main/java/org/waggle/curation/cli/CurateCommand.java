@@ -102,7 +102,7 @@ final class CurateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Check.that(timeout >= 1, "--timeout", timeout, "must be >= 1");
-        RecipeReader reader = new RecipeReader(RecipeOptions.components(), spark.surroundings());
+        RecipeReader reader = new RecipeReader(RecipeOptions.components(), spark.resolutionContext());
         Criteria criteria = criteria(reader);
         criteria.rewards().forEach(RewardCommand::validateModels);
         Curation curation = new Curation(

@@ -90,8 +90,8 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
     private Dataset<Row> scored(JavaSparkContext spark, CurationRewards rewards) {
         SparkSession session = SparkSession.builder().getOrCreate();
         Storage storage = new Storage(spark.hadoopConfiguration());
-        RequiredColumns needs = RequiredColumns.of(data, rewards.channels());
-        boolean isTyped = needs.consumers().selection() == Source.Selection.ALL_TYPED;
+        RequiredColumns required = RequiredColumns.of(data, rewards.channels());
+        boolean isTyped = required.consumers().selection() == Source.Selection.ALL_TYPED;
         Source source = Source.open(
                 session,
                 data,
@@ -100,7 +100,7 @@ public record Curation(RowTask data, Criteria criteria, boolean flips, Path out)
         PairReader reader = new PairReader(
                 data,
                 source.decoder(),
-                needs,
+                required,
                 rewards.readConversations(),
                 new SerializableStorage(spark.hadoopConfiguration()));
         Dataset<Row> read = source.rows().mapPartitions(reader, Encoders.row(Rows.READ));

@@ -30,20 +30,20 @@ import org.waggle.executor.task.RowTask;
  * @param hasTemplate whether the rewards read conversations
  */
 record PairReader(
-        RowTask settings, RowDecoder decoder, RequiredColumns needs, boolean hasTemplate, SerializableStorage hadoop)
+        RowTask settings, RowDecoder decoder, RequiredColumns required, boolean hasTemplate, SerializableStorage hadoop)
         implements MapPartitionsFunction<Row, Row> {
     @Override
     public Iterator<Row> call(Iterator<Row> rows) {
-        RowLocation place = new RowLocation(hadoop.open());
+        RowLocation location = new RowLocation(hadoop.open());
         Iterable<Row> all = () -> rows;
         return StreamSupport.stream(all.spliterator(), false)
-                .peek(place::next)
+                .peek(location::next)
                 .filter(row -> !decoder.isBlank(row))
-                .map(row -> read(row, place))
+                .map(row -> read(row, location))
                 .iterator();
     }
 
-    private Row read(Row row, RowLocation place) {
+    private Row read(Row row, RowLocation location) {
         JsonNode columns = JsonNodeFactory.instance.objectNode();
         try {
             columns = decoder.decode(row);
@@ -53,7 +53,7 @@ record PairReader(
             if (settings.invalid() == BadRowAction.REFUSE && !(e instanceof NoPreference)) {
                 throw RunException.input(
                         "Invalid row: %s: %s (fix it, or pass the data as {path: …, invalid: drop})",
-                        place.of(row), e.reason());
+                        location.of(row), e.reason());
             }
             return RowFactory.create(columns.toString(), "{}", e.reason());
         }
@@ -80,6 +80,6 @@ record PairReader(
         } catch (InvalidValueException e) {
             throw new BadRow("%s", String.valueOf(e.getMessage()));
         }
-        return new ReservedValues(settings, needs).added(columns, typed, problem, hasTemplate);
+        return new ReservedValues(settings, required).added(columns, typed, problem, hasTemplate);
     }
 }

@@ -41,7 +41,7 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
 
     private static final String MEAN = "mean";
     private static final String RIGHT = "right";
-    private static final int TOLD_EVERY = 32;
+    private static final int PROGRESS_INTERVAL = 32;
 
     /**
      * Measures the false positive rates on the given problems.
@@ -53,11 +53,11 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
         Unscored unscored = new Unscored();
         for (Problem problem : problems) {
             each.add(passed(each.size(), problem, unscored));
-            if (each.size() % TOLD_EVERY == 0 || each.size() == problems.size()) {
+            if (each.size() % PROGRESS_INTERVAL == 0 || each.size() == problems.size()) {
                 progress.accept(each.size());
             }
         }
-        log.accept(unscored.told());
+        log.accept(unscored.warning());
         SortedMap<String, Measurement> measured = Measurement.over(each);
         Map<String, Measurement> phrases = new LinkedHashMap<>();
         PHRASES.forEach(phrase -> phrases.put(phrase, measured.get(phrase)));
@@ -75,7 +75,7 @@ public record MasterKeys(Task task, TextScorer judge, double threshold, Seed see
         if (!right.isBlank()) {
             texts.add(right);
         }
-        double[] scores = unscored.scores(judge.judged(ordinal, problem, texts), "");
+        double[] scores = unscored.scores(judge.scoreTexts(ordinal, problem, texts), "");
         SortedMap<String, Double> passed = new TreeMap<>();
         double sum = 0;
         for (int i = 0; i < scores.length; i++) {

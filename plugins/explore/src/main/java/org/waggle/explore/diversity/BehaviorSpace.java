@@ -56,13 +56,13 @@ interface BehaviorSpace {
 
     /** Inserts a value into an ascending array, and drops the largest. */
     private static void insert(double[] sorted, double value) {
-        int place = sorted.length;
-        while (place > 0 && sorted[place - 1] > value) {
-            place--;
+        int index = sorted.length;
+        while (index > 0 && sorted[index - 1] > value) {
+            index--;
         }
-        if (place < sorted.length) {
-            System.arraycopy(sorted, place, sorted, place + 1, sorted.length - place - 1);
-            sorted[place] = value;
+        if (index < sorted.length) {
+            System.arraycopy(sorted, index, sorted, index + 1, sorted.length - index - 1);
+            sorted[index] = value;
         }
     }
 

@@ -99,12 +99,12 @@ public final class Denoising {
     /** Returns the rewards of clean latents, [paths], with one call for each request. */
     public double[] rewards(List<Particle> paths) {
         double[] rewards = new double[paths.size()];
-        groups(paths, Particle::request).forEach((request, places) -> {
-            List<Completion> candidates = IntStream.range(0, places.size())
-                    .mapToObj(i -> chain.completion(paths.get(places.get(i))).as(i, Origin.PROMPT))
+        groups(paths, Particle::request).forEach((request, indices) -> {
+            List<Completion> candidates = IntStream.range(0, indices.size())
+                    .mapToObj(i -> chain.completion(paths.get(indices.get(i))).as(i, Origin.PROMPT))
                     .toList();
             double[] scores = rollout.score(request, candidates);
-            IntStream.range(0, scores.length).forEach(i -> rewards[places.get(i)] = scores[i]);
+            IntStream.range(0, scores.length).forEach(i -> rewards[indices.get(i)] = scores[i]);
         });
         return rewards;
     }

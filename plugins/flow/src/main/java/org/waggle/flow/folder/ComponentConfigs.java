@@ -22,7 +22,7 @@ final class ComponentConfigs {
     private static final String CLASS = "_class_name";
     private static final String TEXT_CONFIG = "text_config";
     private static final String SAMPLE_SIZE = "sample_size";
-    private static final int LEAST_OLD_SAMPLE_SIZE = 64;
+    private static final int MIN_OLD_SAMPLE_SIZE = 64;
     private static final Pattern BEFORE_0_9 = Pattern.compile("0\\.[0-8](\\D.*)?");
 
     private final Map<String, ConfigNode> configs = new TreeMap<>();
@@ -97,10 +97,10 @@ final class ComponentConfigs {
     private void updateSampleSize(ConfigNode config) {
         JsonNode size = config.node().path(SAMPLE_SIZE);
         if (size.isInt()
-                && size.intValue() < LEAST_OLD_SAMPLE_SIZE
+                && size.intValue() < MIN_OLD_SAMPLE_SIZE
                 && BEFORE_0_9.matcher(config.text("_diffusers_version", "")).matches()) {
-            editable(config).put(SAMPLE_SIZE, LEAST_OLD_SAMPLE_SIZE);
-            outdated(ModelIndex.config("unet"), SAMPLE_SIZE, size, LEAST_OLD_SAMPLE_SIZE);
+            editable(config).put(SAMPLE_SIZE, MIN_OLD_SAMPLE_SIZE);
+            outdated(ModelIndex.config("unet"), SAMPLE_SIZE, size, MIN_OLD_SAMPLE_SIZE);
         }
     }
 

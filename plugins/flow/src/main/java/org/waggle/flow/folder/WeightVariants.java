@@ -22,7 +22,7 @@ import org.waggle.executor.model.ModelFolder;
  */
 final class WeightVariants {
     private static final String SUFFIX = ".safetensors";
-    private static final int MOST_FILES = 1000;
+    private static final int MAX_FILES = 1000;
 
     /** Other precisions of the same weights come before other weights, such as {@code non_ema}. */
     private static final List<String> PRECISIONS = List.of("fp32", "fp16", "bf16");
@@ -80,7 +80,7 @@ final class WeightVariants {
                 Pattern.quote(file.getName().replace(SUFFIX, ""))
                         + "\\.(?:(?!.*-\\d{5}-of-\\d{5})(.+)\\.safetensors|safetensors\\.(?:index\\.(.+)|(.+)\\.index)\\.json)");
         NavigableMap<String, String> found = new TreeMap<>(PREFERENCE);
-        folder.storage().listSome(file.getParent(), MOST_FILES).stream()
+        folder.storage().listSome(file.getParent(), MAX_FILES).stream()
                 .map(status -> status.getPath().getName())
                 .sorted()
                 .map(names::matcher)

@@ -29,7 +29,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
     private static final Map<String, String> OLD_NAMES =
             Map.of(".to_q.", ".query.", ".to_k.", ".key.", ".to_v.", ".value.", ".to_out.0.", ".proj_attn.");
 
-    private static final int MOST_FILES = 1000;
+    private static final int MAX_FILES = 1000;
 
     /** Parses one of the folder's JSON files. */
     public ConfigNode config(String file) {
@@ -93,7 +93,7 @@ public record PartReader(ModelFolder folder, Optional<Seed> random) {
     }
 
     private String remedy(String missing) {
-        return folder.storage().listSome(path(missing).getParent(), MOST_FILES).stream()
+        return folder.storage().listSome(path(missing).getParent(), MAX_FILES).stream()
                 .map(file -> file.getPath().getName())
                 .filter(name -> name.endsWith(".bin"))
                 .min(String::compareTo)

@@ -98,10 +98,10 @@ public record DiffusionShape(Pipeline pipeline, double guidance, String negative
 
     @Override
     public void validate(SamplingSettings settings) {
-        int most = pipeline.scheduler().maxSteps();
-        if (settings.maxTokens() > most) {
+        int max = pipeline.scheduler().maxSteps();
+        if (settings.maxTokens() > max) {
             throw RunException.input(
-                    "Invalid number of denoising steps: %d (must be at most %d)", settings.maxTokens(), most);
+                    "Invalid number of denoising steps: %d (must be at most %d)", settings.maxTokens(), max);
         }
         double temperature = settings.temperature() == 0 ? 0 : 1;
         if (!settings.equals(new SamplingSettings(temperature, 0, 1, 0, settings.maxTokens()))) {

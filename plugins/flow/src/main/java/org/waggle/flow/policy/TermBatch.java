@@ -18,7 +18,7 @@ import org.waggle.flow.schedule.Vectors;
  */
 final class TermBatch {
     private final List<Term> terms = new ArrayList<>();
-    private final List<Integer> places = new ArrayList<>();
+    private final List<Integer> indices = new ArrayList<>();
     private final DistinctInputs queries;
     private final float[][] reference;
     private final int scored;
@@ -37,7 +37,7 @@ final class TermBatch {
         for (TrainingSequence sequence : sequences) {
             for (Term term : session.terms(sequence)) {
                 terms.add(term);
-                places.add(first + term.token());
+                indices.add(first + term.token());
             }
             first += sequence.tokens().length + extra;
         }
@@ -53,12 +53,12 @@ final class TermBatch {
         TokenScores scores =
                 new TokenScores(new float[scored], new float[scored], new float[1][scored], new float[scored][0]);
         for (int i = 0; i < terms.size(); i++) {
-            int place = places.get(i);
+            int index = indices.get(i);
             float[] mean = terms.get(i).mean(predictions[queries.indices()[i]]);
-            scores.means()[place] = mean;
-            scores.logp()[place] = (float) terms.get(i).logp(mean);
-            scores.values()[0][place] =
-                    reference.length == 0 ? 0 : (float) terms.get(i).divergence(mean, reference[place]);
+            scores.means()[index] = mean;
+            scores.logp()[index] = (float) terms.get(i).logp(mean);
+            scores.values()[0][index] =
+                    reference.length == 0 ? 0 : (float) terms.get(i).divergence(mean, reference[index]);
         }
         return scores;
     }
@@ -69,12 +69,12 @@ final class TermBatch {
                 Stream.of(predictions).map(each -> new float[each.length]).toArray(float[][]::new);
         float[][] compared = reference.length == 0 ? scores.means() : reference;
         for (int i = 0; i < terms.size(); i++) {
-            int place = places.get(i);
+            int index = indices.get(i);
             int query = queries.indices()[i];
             double ofDivergence =
-                    derivatives.values().length == 0 ? 0 : derivatives.values()[0][place];
+                    derivatives.values().length == 0 ? 0 : derivatives.values()[0][index];
             float[] gradient =
-                    terms.get(i).gradient(predictions[query], derivatives.logp()[place], ofDivergence, compared[place]);
+                    terms.get(i).gradient(predictions[query], derivatives.logp()[index], ofDivergence, compared[index]);
             sums[query] = Vectors.sum(1, sums[query], 1, gradient);
         }
         return sums;

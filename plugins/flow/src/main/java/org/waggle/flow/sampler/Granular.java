@@ -77,8 +77,8 @@ public record Granular(
     private List<Particle> coarse(Denoising run, List<Particle> paths, int stride) {
         Chain chain = run.chain();
         Particle[] finished = new Particle[paths.size()];
-        Denoising.groups(paths, this::branch).forEach((branch, places) -> {
-            List<Particle> current = places.stream()
+        Denoising.groups(paths, this::branch).forEach((branch, indices) -> {
+            List<Particle> current = indices.stream()
                     .map(paths::get)
                     .map(path -> path.at(path.steps().get(0).term().target()))
                     .toList();
@@ -90,8 +90,8 @@ public record Granular(
                         (path, from) ->
                                 new Chain.Move(chain.jump(from, Math.min(steps, from + stride)), path.seed(), false));
             }
-            for (int i = 0; i < places.size(); i++) {
-                finished[places.get(i)] = current.get(i);
+            for (int i = 0; i < indices.size(); i++) {
+                finished[indices.get(i)] = current.get(i);
             }
         });
         return List.of(finished);

@@ -38,7 +38,7 @@ final class BetaProcess implements Serializable {
             alphas[t] = (t == 0 ? 1 : alphas[t - 1]) * (1 - (float) betas[t]);
         }
         if (config.flag("rescale_betas_zero_snr", false)) {
-            rescale(alphas, type.leastAlpha());
+            rescale(alphas, type.minAlpha());
         }
     }
 
@@ -98,13 +98,13 @@ final class BetaProcess implements Serializable {
     }
 
     /** Shifts and scales √ᾱ, so that the first stays and the last is 0 (arXiv:2305.08891, algorithm 1). */
-    private static void rescale(double[] alphas, double least) {
+    private static void rescale(double[] alphas, double min) {
         double first = Math.sqrt(alphas[0]);
         double last = Math.sqrt(alphas[alphas.length - 1]);
         for (int t = 0; t < alphas.length; t++) {
             alphas[t] = Math.pow((Math.sqrt(alphas[t]) - last) * first / (first - last), 2);
         }
-        alphas[alphas.length - 1] = least;
+        alphas[alphas.length - 1] = min;
     }
 
     int timesteps() {

@@ -65,7 +65,7 @@ record SchedulerClass(String name, double betaStart, double betaEnd, String beta
     /**
      * Returns ᾱ of the last timestep under {@code rescale_betas_zero_snr}. Solvers that divide by it keep it above 0.
      */
-    double leastAlpha() {
+    double minAlpha() {
         return isReplaced() ? 0x1p-24 : 0;
     }
 }

@@ -33,7 +33,7 @@ public record Digits(
 
     @Override
     public Problem problem(Seed seed, Split split, long index) {
-        long row = split == Split.TRAIN ? new Epochs(TRAINING, seed.at("digits")).place(index) : TRAINING + index;
+        long row = split == Split.TRAIN ? new Epochs(TRAINING, seed.at("digits")).problemAt(index) : TRAINING + index;
         DigitImages.Digit digit = DigitImages.ALL.get((int) row);
         int side = DigitImages.SIDE;
         float[] video = Vectors.of(

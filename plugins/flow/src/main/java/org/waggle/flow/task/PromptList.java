@@ -34,8 +34,8 @@ public record PromptList(
 
     @Override
     public Problem problem(Seed seed, Split split, long index) {
-        int place = (int) (index % prompts.size());
-        return new Problem("prompt-" + place, prompts.get(place), "", Map.of());
+        int position = (int) (index % prompts.size());
+        return new Problem("prompt-" + position, prompts.get(position), "", Map.of());
     }
 
     @Override

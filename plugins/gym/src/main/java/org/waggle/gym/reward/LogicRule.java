@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LogicRule() implements GymScorer {
     /** Limits the truth table. Problems have few variables, so an answer that exceeds this scores 0. */
-    private static final int MOST_VARIABLES = 16;
+    private static final int MAX_VARIABLES = 16;
 
     @Override
     public double score(@Nullable String answer, GymEntry entry) {
@@ -32,7 +32,7 @@ record LogicRule() implements GymScorer {
         Set<String> variables = new TreeSet<>();
         premises.forEach(premise -> premise.collect(variables));
         conclusion.get().collect(variables);
-        return variables.size() > MOST_VARIABLES ? 0 : score(conclusion.get(), premises, List.copyOf(variables));
+        return variables.size() > MAX_VARIABLES ? 0 : score(conclusion.get(), premises, List.copyOf(variables));
     }
 
     private static boolean namesOthers(String answer, JsonNode variables) {

@@ -12,7 +12,7 @@ sealed interface Proposition {
     char NOT = '¬';
 
     /** Maximum nesting depth that the parser accepts. */
-    int DEEPEST = 500;
+    int MAX_DEPTH = 500;
 
     /** An assignment of truth values to variables. */
     interface Assignment {
@@ -79,17 +79,17 @@ sealed interface Proposition {
 
     private static Optional<Proposition> parse(String text, int depth) {
         String sentence = PythonStrings.strip(text);
-        if (sentence.isEmpty() || depth > DEEPEST) {
+        if (sentence.isEmpty() || depth > MAX_DEPTH) {
             return Optional.empty();
         }
         if (isEnclosed(sentence)) {
             return parse(sentence.substring(1, sentence.length() - 1), depth + 1);
         }
         for (char operator : BINARY) {
-            int place = lastOutside(sentence, operator);
-            if (place >= 0) {
-                return parse(sentence.substring(0, place), depth + 1)
-                        .flatMap(left -> parse(sentence.substring(place + 1), depth + 1)
+            int index = lastOutside(sentence, operator);
+            if (index >= 0) {
+                return parse(sentence.substring(0, index), depth + 1)
+                        .flatMap(left -> parse(sentence.substring(index + 1), depth + 1)
                                 .map(right -> new Binary(operator, left, right)));
             }
         }

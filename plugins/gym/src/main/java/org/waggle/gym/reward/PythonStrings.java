@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** String operations and number parsing that match Python's {@code str}, {@code int} and {@code Decimal}. */
 final class PythonStrings {
     /** Python's digit limit for parsing integers. */
-    private static final int MOST_DIGITS = 4300;
+    private static final int MAX_DIGITS = 4300;
 
     /** Prevents a short string with a huge exponent from exhausting memory. */
     private static final int LARGEST_EXPONENT = 10_000;
@@ -44,7 +44,7 @@ final class PythonStrings {
     /** {@code int(text)}; empty where Python raises an error. */
     static Optional<BigInteger> integer(String text) {
         String stripped = strip(text);
-        return stripped.length() <= MOST_DIGITS && INTEGER.matcher(stripped).matches()
+        return stripped.length() <= MAX_DIGITS && INTEGER.matcher(stripped).matches()
                 ? Optional.of(new BigInteger(stripped.replace("_", "")))
                 : Optional.empty();
     }
@@ -52,7 +52,7 @@ final class PythonStrings {
     /** {@code Decimal(text)}, if it is a finite number. */
     static Optional<BigDecimal> decimal(String text) {
         String stripped = strip(text).replace("_", "");
-        if (stripped.length() > MOST_DIGITS || !DECIMAL.matcher(stripped).matches()) {
+        if (stripped.length() > MAX_DIGITS || !DECIMAL.matcher(stripped).matches()) {
             return Optional.empty();
         }
         BigDecimal number = new BigDecimal(stripped);

@@ -25,7 +25,7 @@ public record Arc1d(
         List<String> rules)
         implements GymGenerator {
     private static final int LONGEST = 100;
-    private static final int MOST_EXAMPLES = 10;
+    private static final int MAX_EXAMPLES = 10;
     private static final int TRIES = 1000;
     private static final String OPENING =
             "Find the common rule that maps an input grid to an output grid, given the examples below.\n\n";
@@ -38,7 +38,7 @@ public record Arc1d(
     public Arc1d {
         Check.that(minSize >= 8, "min-size", minSize, "must be >= 8");
         Check.that(maxSize >= minSize && maxSize <= LONGEST, "max-size", maxSize, "must be >= min-size, <= 100");
-        Check.that(examples >= 1 && examples <= MOST_EXAMPLES, "examples", examples, "must be from 1 to 10");
+        Check.that(examples >= 1 && examples <= MAX_EXAMPLES, "examples", examples, "must be from 1 to 10");
         for (String rule : rules) {
             Check.that(
                     ArcRules.ALL.containsKey(rule),
@@ -55,12 +55,12 @@ public record Arc1d(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        String name = chance.of(rules.isEmpty() ? List.copyOf(ArcRules.ALL.keySet()) : rules);
-        int size = chance.from(minSize, maxSize);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        String name = random.of(rules.isEmpty() ? List.copyOf(ArcRules.ALL.keySet()) : rules);
+        int size = random.from(minSize, maxSize);
         List<int[]> inputs = new ArrayList<>();
         for (int attempt = 0; attempt < TRIES && inputs.size() <= examples; attempt++) {
-            rule(name).inputs().drawn(chance, size).ifPresent(inputs::add);
+            rule(name).inputs().sample(random, size).ifPresent(inputs::add);
         }
         return inputs.size() <= examples ? Optional.empty() : Optional.of(question(name, inputs));
     }
@@ -77,7 +77,7 @@ public record Arc1d(
     static List<GymQuestion> remade(JsonNode metadata, String question) {
         List<int[]> inputs = new ArrayList<>();
         JsonNode shown = metadata.path("train_examples");
-        GymJson.require(shown.isArray() && shown.size() <= MOST_EXAMPLES, "train_examples");
+        GymJson.require(shown.isArray() && shown.size() <= MAX_EXAMPLES, "train_examples");
         shown.forEach(example -> inputs.add(GymJson.cells(example.path("input"), LONGEST)));
         inputs.add(GymJson.cells(metadata.path("test_example").path("input"), LONGEST));
         return List.of(question(GymJson.text(metadata, "task_name"), inputs));

@@ -13,12 +13,12 @@ record ArcBlock(int from, int to) {
     static List<ArcBlock> of(int[] row) {
         List<ArcBlock> blocks = new ArrayList<>();
         int from = -1;
-        for (int place = 0; place <= row.length; place++) {
-            boolean isIn = place < row.length && row[place] != 0;
+        for (int index = 0; index <= row.length; index++) {
+            boolean isIn = index < row.length && row[index] != 0;
             if (isIn && from < 0) {
-                from = place;
+                from = index;
             } else if (!isIn && from >= 0) {
-                blocks.add(new ArcBlock(from, place));
+                blocks.add(new ArcBlock(from, index));
                 from = -1;
             }
         }
@@ -33,8 +33,8 @@ record ArcBlock(int from, int to) {
     }
 
     void paint(int[] row, int color) {
-        for (int place = from; place < to; place++) {
-            row[place] = color;
+        for (int index = from; index < to; index++) {
+            row[index] = color;
         }
     }
 }

@@ -11,13 +11,13 @@ final class ArcOutputs {
 
     static ArcRule.Output moved(int by) {
         return row -> {
-            GymJson.require(IntStream.range(row.length - by, row.length).allMatch(place -> row[place] == 0), "input");
+            GymJson.require(IntStream.range(row.length - by, row.length).allMatch(index -> row[index] == 0), "input");
             return wrapped(by).of(row);
         };
     }
 
     static ArcRule.Output wrapped(int by) {
-        return row -> ArcRule.row(row.length, place -> row[Math.floorMod(place - by, row.length)]);
+        return row -> ArcRule.row(row.length, index -> row[Math.floorMod(index - by, row.length)]);
     }
 
     static int[] movedByItsLength(int[] row) {
@@ -38,44 +38,44 @@ final class ArcOutputs {
 
     static int[] counted(int[] row) {
         int count = colored(row).length;
-        return ArcRule.row(row.length, place -> place < count ? 1 : 0);
+        return ArcRule.row(row.length, index -> index < count ? 1 : 0);
     }
 
     /** Moves cells of colour 1 to the right end, and of colour 2 to the left end. */
     static int[] parted(int[] row) {
         int twos = count(row, 2).length;
         int ones = count(row, 1).length;
-        return ArcRule.row(row.length, place -> place < twos ? 2 : place >= row.length - ones ? 1 : 0);
+        return ArcRule.row(row.length, index -> index < twos ? 2 : index >= row.length - ones ? 1 : 0);
     }
 
     /** Moves all coloured cells to the left end, colour 2 before colour 1. */
     static int[] weighed(int[] row) {
         int twos = count(row, 2).length;
         int ones = count(row, 1).length;
-        return ArcRule.row(row.length, place -> place < twos ? 2 : place < twos + ones ? 1 : 0);
+        return ArcRule.row(row.length, index -> index < twos ? 2 : index < twos + ones ? 1 : 0);
     }
 
     static int[] fallenOneStep(int[] row) {
         int[] output = row.clone();
-        for (int place = 1; place < row.length; place++) {
-            if (output[place - 1] == 0) {
-                output[place - 1] = output[place];
-                output[place] = 0;
+        for (int index = 1; index < row.length; index++) {
+            if (output[index - 1] == 0) {
+                output[index - 1] = output[index];
+                output[index] = 0;
             }
         }
         return output;
     }
 
     static int[] five(int[] row) {
-        return ArcRule.row(row.length, place -> row[place] == 0 ? 0 : 5);
+        return ArcRule.row(row.length, index -> row[index] == 0 ? 0 : 5);
     }
 
-    private static int place(int[] row, int color) {
-        int[] places = IntStream.range(0, row.length)
-                .filter(place -> row[place] == color)
+    private static int indexOf(int[] row, int color) {
+        int[] indices = IntStream.range(0, row.length)
+                .filter(index -> row[index] == color)
                 .toArray();
-        GymJson.require(places.length == 1, "input");
-        return places[0];
+        GymJson.require(indices.length == 1, "input");
+        return indices[0];
     }
 
     private static ArcBlock besides(int[] row, int dot) {
@@ -84,13 +84,13 @@ final class ArcOutputs {
         return ArcBlock.only(without);
     }
 
-    /** Moves the block towards the dot by up to {@code most} cells. */
-    static ArcRule.Output approached(int dotColor, int most) {
+    /** Moves the block towards the dot by up to {@code max} cells. */
+    static ArcRule.Output approached(int dotColor, int max) {
         return row -> {
-            int dot = place(row, dotColor);
+            int dot = indexOf(row, dotColor);
             ArcBlock block = besides(row, dot);
             int distance = block.from() < dot ? dot - block.to() : dot + 1 - block.from();
-            int by = Math.max(-most, Math.min(most, distance));
+            int by = Math.max(-max, Math.min(max, distance));
             int[] output = new int[row.length];
             new ArcBlock(block.from() + by, block.to() + by).paint(output, row[block.from()]);
             output[dot] = dotColor;
@@ -100,7 +100,7 @@ final class ArcOutputs {
 
     /** Extends the block until it covers the dot. */
     static int[] grown(int[] row) {
-        int dot = place(row, 2);
+        int dot = indexOf(row, 2);
         ArcBlock block = besides(row, dot);
         int[] output = new int[row.length];
         new ArcBlock(Math.min(block.from(), dot), Math.max(block.to(), dot + 1)).paint(output, row[block.from()]);
@@ -108,7 +108,7 @@ final class ArcOutputs {
     }
 
     static int[] reflectedAtDot(int[] row) {
-        int dot = place(row, 2);
+        int dot = indexOf(row, 2);
         int[] output = new int[row.length];
         ArcBlock block = besides(row, dot);
         new ArcBlock(2 * dot - block.to() + 1, 2 * dot - block.from() + 1).paint(output, row[block.from()]);
@@ -135,7 +135,7 @@ final class ArcOutputs {
         ArcBlock block = ArcBlock.only(row);
         return ArcRule.row(
                 row.length,
-                place -> place >= block.from() && place < block.to() ? row[block.from() + block.to() - 1 - place] : 0);
+                index -> index >= block.from() && index < block.to() ? row[block.from() + block.to() - 1 - index] : 0);
     }
 
     static int[] withoutSingles(int[] row) {
@@ -146,11 +146,11 @@ final class ArcOutputs {
 
     /** Paints all nonzero cells in the most frequent colour. */
     static int[] ofOneColor(int[] row) {
-        int most = IntStream.rangeClosed(1, 9)
+        int max = IntStream.rangeClosed(1, 9)
                 .boxed()
                 .max(Comparator.comparing(color -> count(row, color).length))
                 .orElseThrow();
-        return ArcRule.row(row.length, place -> row[place] == 0 ? 0 : most);
+        return ArcRule.row(row.length, index -> row[index] == 0 ? 0 : max);
     }
 
     /** A block at the left end is copied to every dot, in the dot's colour. */
@@ -230,10 +230,10 @@ final class ArcOutputs {
         boolean isLeft = row[0] == 5;
         int color = 0;
         for (int step = 0; step < row.length; step++) {
-            int place = isLeft ? row.length - 1 - step : step;
-            color = row[place] == 0 ? color : row[place];
-            boolean isWall = place == (isLeft ? 0 : row.length - 1);
-            output[place] = isWall ? row[place] : color;
+            int index = isLeft ? row.length - 1 - step : step;
+            color = row[index] == 0 ? color : row[index];
+            boolean isWall = index == (isLeft ? 0 : row.length - 1);
+            output[index] = isWall ? row[index] : color;
         }
         return output;
     }
@@ -259,11 +259,11 @@ final class ArcOutputs {
         for (ArcBlock seed : blocks) {
             int color = row[seed.from()];
             int period = block.length() + 1;
-            for (int place = 0; place < row.length && !seed.equals(block); place++) {
+            for (int index = 0; index < row.length && !seed.equals(block); index++) {
                 boolean isLeft = seed.from() < block.from();
-                int distance = isLeft ? seed.from() - place : place - seed.from();
+                int distance = isLeft ? seed.from() - index : index - seed.from();
                 if (distance >= 0 && distance % period < block.length()) {
-                    output[place] = color;
+                    output[index] = color;
                 }
             }
         }
@@ -272,6 +272,6 @@ final class ArcOutputs {
 
     static int[] repeated(int[] row) {
         int length = ArcBlock.only(row).length() / 2;
-        return ArcRule.row(row.length, place -> row[place % length]);
+        return ArcRule.row(row.length, index -> row[index % length]);
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 record ArcRule(Inputs inputs, Output output) {
     /** Samples a row of the given size; empty if the sample is invalid for the rule. */
     interface Inputs {
-        Optional<int[]> drawn(SequentialRandom chance, int size);
+        Optional<int[]> sample(SequentialRandom random, int size);
     }
 
     /** Maps a row to a row of the same size, without modifying the input. */
@@ -23,19 +23,19 @@ record ArcRule(Inputs inputs, Output output) {
     /** Returns this rule with left and right swapped. */
     ArcRule mirrored() {
         return new ArcRule(
-                (chance, size) -> inputs.drawn(chance, size).map(ArcRule::reversed),
+                (random, size) -> inputs.sample(random, size).map(ArcRule::reversed),
                 row -> reversed(output.of(reversed(row))));
     }
 
     private static int[] reversed(int[] row) {
-        return row(row.length, place -> row[row.length - 1 - place]);
+        return row(row.length, index -> row[row.length - 1 - index]);
     }
 
     /** Builds a row by computing each cell from its index. */
     static int[] row(int size, IntFunction<Integer> cell) {
         int[] row = new int[size];
-        for (int place = 0; place < size; place++) {
-            row[place] = cell.apply(place);
+        for (int index = 0; index < size; index++) {
+            row[index] = cell.apply(index);
         }
         return row;
     }

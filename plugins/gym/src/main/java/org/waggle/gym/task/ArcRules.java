@@ -27,9 +27,9 @@ final class ArcRules {
 
     private static void moves(Map<String, ArcRule> rules) {
         for (int by = 1; by <= 4; by++) {
-            for (String look : new String[] {"solid", "colorful"}) {
-                boolean isSolid = look.equals("solid");
-                String name = "move_%dpix_%s".formatted(by, look);
+            for (String style : new String[] {"solid", "colorful"}) {
+                boolean isSolid = style.equals("solid");
+                String name = "move_%dpix_%s".formatted(by, style);
                 both(rules, name, new ArcRule(ArcInputs.movable(by, isSolid), ArcOutputs.moved(by)));
                 both(rules, name + "_wrapped", new ArcRule(ArcInputs.wrappable(isSolid), ArcOutputs.wrapped(by)));
             }
@@ -49,10 +49,10 @@ final class ArcRules {
     private static void dots(Map<String, ArcRule> rules) {
         rules.put(
                 "block_touch_dot", new ArcRule(ArcInputs.blockAndDot(1), ArcOutputs.approached(1, Integer.MAX_VALUE)));
-        for (int most = 1; most <= 4; most++) {
+        for (int max = 1; max <= 4; max++) {
             rules.put(
-                    "block_touch_dot_%dpix".formatted(most),
-                    new ArcRule(ArcInputs.blockAndDot(2), ArcOutputs.approached(2, most)));
+                    "block_touch_dot_%dpix".formatted(max),
+                    new ArcRule(ArcInputs.blockAndDot(2), ArcOutputs.approached(2, max)));
         }
         rules.put("block_scale_to_dot", new ArcRule(ArcInputs.blockAndDot(2), ArcOutputs::grown));
         rules.put("reflect_block_around_dot", new ArcRule(ArcInputs::reflectable, ArcOutputs::reflectedAtDot));
@@ -62,7 +62,7 @@ final class ArcRules {
         rules.put(
                 "two_points_and_fill_inv",
                 new ArcRule(
-                        (chance, size) -> ArcInputs.twoPoints(chance, size).map(ArcOutputs::filled),
+                        (random, size) -> ArcInputs.twoPoints(random, size).map(ArcOutputs::filled),
                         ArcOutputs::emptied));
     }
 

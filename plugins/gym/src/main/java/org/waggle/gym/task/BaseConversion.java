@@ -16,7 +16,7 @@ public record BaseConversion(
         @Doc("Maximum number, <= 10^12.") long maxValue)
         implements GymGenerator {
     private static final long LARGEST = 1_000_000_000_000L;
-    private static final String ASKED = """
+    private static final String PROMPT = """
             Your task is to convert a number between two different bases.
 
             If the target base is > 10, use lowercase letters a-z for digits above 9.
@@ -38,17 +38,17 @@ public record BaseConversion(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        int from = chance.from(minBase, maxBase);
-        int other = chance.from(minBase, maxBase - 1);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        int from = random.from(minBase, maxBase);
+        int other = random.from(minBase, maxBase - 1);
         int to = other < from ? other : other + 1;
-        return Optional.of(question(chance.from(minValue, maxValue), from, to));
+        return Optional.of(question(random.from(minValue, maxValue), from, to));
     }
 
     static List<GymQuestion> remade(JsonNode metadata, String question) {
-        int from = (int) GymJson.whole(metadata, "source_base", 2, 36);
-        int to = (int) GymJson.whole(metadata, "target_base", 2, 36);
-        return List.of(question(GymJson.whole(metadata, "decimal_value", 0, LARGEST), from, to));
+        int from = (int) GymJson.integer(metadata, "source_base", 2, 36);
+        int to = (int) GymJson.integer(metadata, "target_base", 2, 36);
+        return List.of(question(GymJson.integer(metadata, "decimal_value", 0, LARGEST), from, to));
     }
 
     private static GymQuestion question(long value, int from, int to) {
@@ -58,7 +58,7 @@ public record BaseConversion(
         return new GymQuestion(
                 GymKind.BASE_CONVERSION,
                 brief,
-                List.of(ASKED.formatted(name(from), given, name(to))),
+                List.of(PROMPT.formatted(name(from), given, name(to))),
                 brief,
                 wanted,
                 Map.of(

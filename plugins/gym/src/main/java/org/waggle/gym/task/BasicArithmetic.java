@@ -75,10 +75,10 @@ public record BasicArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        int terms = chance.from(minTerms, maxTerms);
-        int digits = chance.from(minDigits, maxDigits);
-        String expression = String.join(" ", new RandomExpression(this, digits, chance).parts(terms));
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        int terms = random.from(minTerms, maxTerms);
+        int digits = random.from(minDigits, maxDigits);
+        String expression = String.join(" ", new RandomExpression(this, digits, random).parts(terms));
         try {
             return Optional.of(
                     question(NATURAL, expression, EXACT.value(expression), noted(expression, terms, digits)));
@@ -95,8 +95,8 @@ public record BasicArithmetic(
     static List<GymQuestion> remade(JsonNode metadata, String question) {
         String expression = GymJson.text(metadata, "expression");
         GymJson.require(expression.length() <= LONGEST, "expression");
-        int terms = (int) GymJson.whole(metadata, "num_terms", 1, LONGEST);
-        int digits = (int) GymJson.whole(metadata, "num_digits", 1, LONGEST);
+        int terms = (int) GymJson.integer(metadata, "num_terms", 1, LONGEST);
+        int digits = (int) GymJson.integer(metadata, "num_digits", 1, LONGEST);
         BigInteger value = PYTHON.value(expression);
         Map<String, Object> noted = noted(expression, terms, digits);
         return List.of(question(NATURAL, expression, value, noted), question(SIMPLE, expression, value, noted));

@@ -60,25 +60,25 @@ public record Bf(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        return Optional.of(question(BfProgram.printing(word(chance))));
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        return Optional.of(question(BfProgram.printing(word(random))));
     }
 
-    private String word(SequentialRandom chance) {
+    private String word(SequentialRandom random) {
         if (words == Words.ENGLISH) {
-            return chance.of(fitting(minLetters, maxLetters, letters));
+            return random.of(fitting(minLetters, maxLetters, letters));
         }
         StringBuilder word = new StringBuilder();
-        int length = chance.from(minLetters, maxLetters);
-        for (int place = 0; place < length; place++) {
-            word.append(letters.charAt(chance.from(0, letters.length() - 1)));
+        int length = random.from(minLetters, maxLetters);
+        for (int index = 0; index < length; index++) {
+            word.append(letters.charAt(random.from(0, letters.length() - 1)));
         }
         return word.toString();
     }
 
-    private static List<String> fitting(int least, int most, String letters) {
+    private static List<String> fitting(int min, int max, String letters) {
         return ENGLISH.stream()
-                .filter(word -> word.length() >= least && word.length() <= most)
+                .filter(word -> word.length() >= min && word.length() <= max)
                 .filter(word -> word.chars().allMatch(letter -> letters.indexOf(letter) >= 0))
                 .toList();
     }

@@ -10,8 +10,8 @@ import java.util.Deque;
  */
 record BfProgram(String text) {
     private static final int CELLS = 30_000;
-    private static final int MOST_STEPS = 1_000_000;
-    private static final int MOST_OUTPUT = 1000;
+    private static final int MAX_STEPS = 1_000_000;
+    private static final int MAX_OUTPUT = 1000;
 
     BfProgram {
         GymJson.require(text.matches("[-+<>.\\[\\]\\s]+"), "bf_program");
@@ -57,16 +57,16 @@ record BfProgram(String text) {
         StringBuilder output = new StringBuilder();
         int cell = 0;
         int steps = 0;
-        for (int place = 0; place < text.length(); place++) {
-            GymJson.require(steps++ < MOST_STEPS && output.length() <= MOST_OUTPUT, "bf_program");
-            switch (text.charAt(place)) {
+        for (int index = 0; index < text.length(); index++) {
+            GymJson.require(steps++ < MAX_STEPS && output.length() <= MAX_OUTPUT, "bf_program");
+            switch (text.charAt(index)) {
                 case '>' -> cell++;
                 case '<' -> cell--;
                 case '+' -> cells[cell]++;
                 case '-' -> cells[cell]--;
                 case '.' -> output.append((char) (cells[cell] & 0xFF));
-                case '[' -> place = cells[cell] == 0 ? partners[place] : place;
-                case ']' -> place = cells[cell] == 0 ? place : partners[place];
+                case '[' -> index = cells[cell] == 0 ? partners[index] : index;
+                case ']' -> index = cells[cell] == 0 ? index : partners[index];
                 default -> {}
             }
         }
@@ -76,13 +76,13 @@ record BfProgram(String text) {
     private int[] partners() {
         int[] partners = new int[text.length()];
         Deque<Integer> open = new ArrayDeque<>();
-        for (int place = 0; place < text.length(); place++) {
-            if (text.charAt(place) == '[') {
-                open.push(place);
-            } else if (text.charAt(place) == ']') {
+        for (int index = 0; index < text.length(); index++) {
+            if (text.charAt(index) == '[') {
+                open.push(index);
+            } else if (text.charAt(index) == ']') {
                 GymJson.require(!open.isEmpty(), "bf_program");
-                partners[place] = open.pop();
-                partners[partners[place]] = place;
+                partners[index] = open.pop();
+                partners[partners[index]] = index;
             }
         }
         GymJson.require(open.isEmpty(), "bf_program");

@@ -21,7 +21,7 @@ public record BinaryMatrix(
         double zeros)
         implements GymGenerator {
     private static final int LARGEST = 50;
-    private static final String ASKED = """
+    private static final String PROMPT = """
             Given a square matrix, your job is to find the taxicab (Manhattan) distance of the nearest 0 for each cell.
 
             The output should be a matrix of the same size as the input matrix, where each cell contains the distance to the nearest 0.
@@ -43,12 +43,12 @@ public record BinaryMatrix(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        int size = chance.from(minSize, maxSize);
-        int zero = chance.from(0, size * size - 1);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        int size = random.from(minSize, maxSize);
+        int zero = random.from(0, size * size - 1);
         int[][] matrix = new int[size][size];
         for (int cell = 0; cell < size * size; cell++) {
-            matrix[cell / size][cell % size] = chance.with(zeros) || cell == zero ? 0 : 1;
+            matrix[cell / size][cell % size] = random.with(zeros) || cell == zero ? 0 : 1;
         }
         return Optional.of(question(matrix));
     }
@@ -72,7 +72,7 @@ public record BinaryMatrix(
         return new GymQuestion(
                 GymKind.BINARY_MATRIX,
                 text,
-                List.of(ASKED.formatted(text)),
+                List.of(PROMPT.formatted(text)),
                 text + "=",
                 text(distances),
                 Map.of("matrix", matrix, "solution", distances, "n", matrix.length));

@@ -17,7 +17,7 @@ record Calculator<N>(
         BinaryOperator<N> by,
         Function<N, N> negated) {
     /** Nesting limit, far above the depth of any real question. */
-    private static final int DEEPEST = 200;
+    private static final int MAX_DEPTH = 200;
 
     /**
      * Evaluates an expression.
@@ -28,26 +28,26 @@ record Calculator<N>(
     N value(String expression) {
         Reading reading = new Reading(expression.replace(" ", ""));
         N value = reading.sum(0);
-        GymJson.require(reading.place == reading.text.length(), "expression");
+        GymJson.require(reading.index == reading.text.length(), "expression");
         return value;
     }
 
     private final class Reading {
         private final String text;
-        private int place;
+        private int index;
 
         Reading(String text) {
             this.text = text;
         }
 
         private char next() {
-            return place < text.length() ? text.charAt(place) : '\0';
+            return index < text.length() ? text.charAt(index) : '\0';
         }
 
         N sum(int depth) {
             N value = product(depth);
             while (next() == '+' || next() == '-') {
-                BinaryOperator<N> operator = text.charAt(place++) == '+' ? plus : minus;
+                BinaryOperator<N> operator = text.charAt(index++) == '+' ? plus : minus;
                 value = operator.apply(value, product(depth));
             }
             return value;
@@ -56,35 +56,35 @@ record Calculator<N>(
         private N product(int depth) {
             N value = factor(depth);
             while (next() == '*' || next() == '/') {
-                BinaryOperator<N> operator = text.charAt(place++) == '*' ? times : by;
+                BinaryOperator<N> operator = text.charAt(index++) == '*' ? times : by;
                 value = operator.apply(value, factor(depth));
             }
             return value;
         }
 
         private N factor(int depth) {
-            GymJson.require(depth < DEEPEST, "expression");
+            GymJson.require(depth < MAX_DEPTH, "expression");
             if (next() == '-') {
-                place++;
+                index++;
                 return negated.apply(factor(depth + 1));
             }
             if (next() == '(') {
-                place++;
+                index++;
                 N value = sum(depth + 1);
                 GymJson.require(next() == ')', "expression");
-                place++;
+                index++;
                 return value;
             }
             return constant();
         }
 
         private N constant() {
-            int start = place;
+            int start = index;
             while ((next() >= '0' && next() <= '9') || next() == '.') {
-                place++;
+                index++;
             }
-            GymJson.require(place > start, "expression");
-            return number.apply(text.substring(start, place));
+            GymJson.require(index > start, "expression");
+            return number.apply(text.substring(start, index));
         }
     }
 }

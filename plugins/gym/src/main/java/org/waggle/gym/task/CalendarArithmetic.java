@@ -66,7 +66,7 @@ public record CalendarArithmetic(
      * @param texts alternative wordings, without the answer format instruction
      * @param brief the parameters in short form
      */
-    record Asked(List<String> texts, String brief, Reply reply, String answer) {}
+    record QuestionAndAnswer(List<String> texts, String brief, Reply reply, String answer) {}
 
     /** Validates the settings. */
     public CalendarArithmetic {
@@ -83,15 +83,15 @@ public record CalendarArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        CalendarQuestion asked = chance.of(questions);
-        return Optional.of(question(asked, GymJson.tree(asked.parameters(this, chance))));
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        CalendarQuestion asked = random.of(questions);
+        return Optional.of(question(asked, GymJson.tree(asked.parameters(this, random))));
     }
 
     /** Samples a date in the configured year. */
-    LocalDate day(SequentialRandom chance) {
+    LocalDate day(SequentialRandom random) {
         LocalDate first = LocalDate.of(year, 1, 1);
-        return first.withDayOfYear(chance.from(1, first.lengthOfYear()));
+        return first.withDayOfYear(random.from(1, first.lengthOfYear()));
     }
 
     static List<GymQuestion> remade(JsonNode metadata, String question) {
@@ -101,7 +101,7 @@ public record CalendarArithmetic(
     }
 
     private static GymQuestion question(CalendarQuestion kind, JsonNode noted) {
-        Asked asked = kind.asked(noted);
+        QuestionAndAnswer asked = kind.question(noted);
         List<String> wordings = new ArrayList<>();
         for (String text : asked.texts()) {
             asked.reply().requests().forEach(request -> wordings.add(text + " " + request));

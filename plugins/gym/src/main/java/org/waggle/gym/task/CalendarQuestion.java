@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.waggle.gym.task.CalendarArithmetic.Asked;
+import org.waggle.gym.task.CalendarArithmetic.QuestionAndAnswer;
 import org.waggle.gym.task.CalendarArithmetic.Reply;
 
 /** Kinds of questions about the calendar, by reasoning-gym's names. */
@@ -25,15 +25,15 @@ public enum CalendarQuestion {
     /** A weekday some days before or after a date. */
     WEEKDAY_OFFSET("start_date", "offset_days") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
-            int days = chance.from(1, settings.mostDays());
-            return Map.of(START, settings.day(chance).toString(), "offset_days", chance.with(0.5) ? days : -days);
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
+            int days = random.from(1, settings.mostDays());
+            return Map.of(START, settings.day(random).toString(), "offset_days", random.with(0.5) ? days : -days);
         }
 
         @Override
-        Asked asked(JsonNode noted) {
+        QuestionAndAnswer question(JsonNode noted) {
             LocalDate start = date(noted, START);
-            int offset = (int) GymJson.whole(noted, "offset_days", -MOST_DAYS, MOST_DAYS);
+            int offset = (int) GymJson.integer(noted, "offset_days", -MAX_DAYS, MAX_DAYS);
             String day = longName(start) + ", " + start.getYear();
             int days = Math.abs(offset);
             List<String> texts = offset >= 0
@@ -45,81 +45,81 @@ public enum CalendarQuestion {
                             "If today is %s, what day of the week was it %d days ago?".formatted(day, days),
                             "Starting from %s, which weekday was it %d days before?".formatted(day, days),
                             "Count backward %d days from %s - what's the weekday?".formatted(days, day));
-            return new Asked(
-                    texts, start + (offset < 0 ? "" : "+") + offset, Reply.WEEKDAY, spoken(start.plusDays(offset)));
+            return new QuestionAndAnswer(
+                    texts, start + (offset < 0 ? "" : "+") + offset, Reply.WEEKDAY, weekdayName(start.plusDays(offset)));
         }
     },
     /** The weekday of a date. */
     WEEKDAY_OF_DATE("target_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
-            return Map.of(TARGET, settings.day(chance).toString());
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
+            return Map.of(TARGET, settings.day(random).toString());
         }
 
         @Override
-        Asked asked(JsonNode noted) {
+        QuestionAndAnswer question(JsonNode noted) {
             LocalDate day = date(noted, TARGET);
             String text = dayName(day) + ", " + day.getYear();
             List<String> texts = List.of(
                     "What day of the week was %s?".formatted(text),
                     "On which weekday did %s fall?".formatted(text),
                     "Name the day of the week for %s.".formatted(DIGITS.format(day)));
-            return new Asked(texts, day.toString(), Reply.WEEKDAY, spoken(day));
+            return new QuestionAndAnswer(texts, day.toString(), Reply.WEEKDAY, weekdayName(day));
         }
     },
     /** The weekday of a date, given a hypothetical weekday for January 1. */
     WEEKDAY_OF_DATE_FROM_FIRST_DATE("year", "first_day", "target_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
             LocalDate first = LocalDate.of(settings.year(), 1, 1);
-            int days = chance.from(1, Math.min(settings.mostDays(), first.lengthOfYear() - 1));
+            int days = random.from(1, Math.min(settings.mostDays(), first.lengthOfYear() - 1));
             return Map.of(
                     YEAR,
                     settings.year(),
                     "first_day",
-                    spoken(weekday(chance)),
+                    weekdayName(weekday(random)),
                     TARGET,
                     first.plusDays(days).toString());
         }
 
         @Override
-        Asked asked(JsonNode noted) {
+        QuestionAndAnswer question(JsonNode noted) {
             DayOfWeek first = weekday(GymJson.text(noted, "first_day"));
             LocalDate day = date(noted, TARGET);
-            GymJson.whole(noted, YEAR, day.getYear(), day.getYear());
+            GymJson.integer(noted, YEAR, day.getYear(), day.getYear());
             String text = dayName(day);
             List<String> texts = List.of(
                     "If the first day of the year was a %s, what day of the week will %s be?"
-                            .formatted(spoken(first), text),
-                    "Given that January 1 fell on a %s, which weekday occurs on %s?".formatted(spoken(first), text),
-                    "In a year where %s is January 1st, name the weekday of %s.".formatted(spoken(first), text));
-            return new Asked(
-                    texts, spoken(first) + " " + day, Reply.WEEKDAY, spoken(first.plus(day.getDayOfYear() - 1)));
+                            .formatted(weekdayName(first), text),
+                    "Given that January 1 fell on a %s, which weekday occurs on %s?".formatted(weekdayName(first), text),
+                    "In a year where %s is January 1st, name the weekday of %s.".formatted(weekdayName(first), text));
+            return new QuestionAndAnswer(
+                    texts, weekdayName(first) + " " + day, Reply.WEEKDAY, weekdayName(first.plus(day.getDayOfYear() - 1)));
         }
     },
     /** The day of the month of a recurring event, such as the second Tuesday. */
     RECURRING_EVENT_DAY("year", "month", "ordinal", "weekday") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
             return Map.of(
                     YEAR,
                     settings.year(),
                     "month",
-                    chance.from(1, 12),
+                    random.from(1, 12),
                     "ordinal",
-                    chance.of(ORDINALS),
+                    random.of(ORDINALS),
                     WEEKDAY,
-                    spoken(weekday(chance)));
+                    weekdayName(weekday(random)));
         }
 
         @Override
-        Asked asked(JsonNode noted) {
-            int year = (int) GymJson.whole(noted, YEAR, 1, MOST_YEARS);
-            Month month = Month.of((int) GymJson.whole(noted, "month", 1, 12));
+        QuestionAndAnswer question(JsonNode noted) {
+            int year = (int) GymJson.integer(noted, YEAR, 1, MAX_YEARS);
+            Month month = Month.of((int) GymJson.integer(noted, "month", 1, 12));
             String ordinal = GymJson.text(noted, "ordinal");
             GymJson.require(ORDINALS.contains(ordinal), "ordinal");
             DayOfWeek weekday = weekday(GymJson.text(noted, WEEKDAY));
-            String event = "%s %s".formatted(ordinal, spoken(weekday));
+            String event = "%s %s".formatted(ordinal, weekdayName(weekday));
             String when = "%s %d".formatted(month.getDisplayName(TextStyle.FULL, Locale.ENGLISH), year);
             List<String> texts = List.of(
                     "If a meeting is scheduled on the %s of %s, on which day of the month does it occur?"
@@ -127,19 +127,19 @@ public enum CalendarQuestion {
                     "In %s, if an event recurs on the %s, what is the date (day of the month) of the event?"
                             .formatted(when, event),
                     "Determine the day of the month for the %s in %s.".formatted(event, when));
-            int place = ordinal.equals("last") ? -1 : ORDINALS.indexOf(ordinal) + 1;
-            LocalDate day = LocalDate.of(year, month, 1).with(TemporalAdjusters.dayOfWeekInMonth(place, weekday));
+            int index = ordinal.equals("last") ? -1 : ORDINALS.indexOf(ordinal) + 1;
+            LocalDate day = LocalDate.of(year, month, 1).with(TemporalAdjusters.dayOfWeekInMonth(index, weekday));
             String brief = "%s %04d-%02d".formatted(event, year, month.getValue());
-            return new Asked(texts, brief, Reply.DAY_OF_MONTH, Integer.toString(day.getDayOfMonth()));
+            return new QuestionAndAnswer(texts, brief, Reply.DAY_OF_MONTH, Integer.toString(day.getDayOfMonth()));
         }
     },
     /** How often a weekday occurs between two dates, inclusive. */
     COUNT_DAYS("year", "start_date", "end_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
-            Map<String, Object> range = range(settings, chance);
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
+            Map<String, Object> range = range(settings, random);
             range.put(YEAR, settings.year());
-            range.put(WEEKDAY, spoken(weekday(chance)));
+            range.put(WEEKDAY, weekdayName(weekday(random)));
             return range;
         }
 
@@ -147,15 +147,15 @@ public enum CalendarQuestion {
         @Override
         Stream<JsonNode> completed(JsonNode metadata) {
             return Arrays.stream(DayOfWeek.values())
-                    .map(day -> ((ObjectNode) metadata.deepCopy()).put(WEEKDAY, spoken(day)));
+                    .map(day -> ((ObjectNode) metadata.deepCopy()).put(WEEKDAY, weekdayName(day)));
         }
 
         @Override
-        Asked asked(JsonNode noted) {
-            String weekday = spoken(weekday(GymJson.text(noted, WEEKDAY)));
+        QuestionAndAnswer question(JsonNode noted) {
+            String weekday = weekdayName(weekday(GymJson.text(noted, WEEKDAY)));
             LocalDate start = date(noted, START);
             LocalDate end = date(noted, END);
-            int year = (int) GymJson.whole(noted, YEAR, start.getYear(), start.getYear());
+            int year = (int) GymJson.integer(noted, YEAR, start.getYear(), start.getYear());
             String from = longName(start);
             String to = longName(end);
             List<String> texts = List.of(
@@ -166,19 +166,19 @@ public enum CalendarQuestion {
                     "Between %s, %d and %s, %d (counting both dates), how many times does %s occur?"
                             .formatted(from, year, to, year, weekday));
             long count =
-                    days(start, end).filter(day -> spoken(day).equals(weekday)).count();
-            return new Asked(texts, "%s %s..%s".formatted(weekday, start, end), Reply.COUNT, Long.toString(count));
+                    days(start, end).filter(day -> weekdayName(day).equals(weekday)).count();
+            return new QuestionAndAnswer(texts, "%s %s..%s".formatted(weekday, start, end), Reply.COUNT, Long.toString(count));
         }
     },
     /** The number of business days (Monday to Friday) between two dates, inclusive. */
     COUNT_BUSINESS_DAYS("start_date", "end_date") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
-            return range(settings, chance);
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
+            return range(settings, random);
         }
 
         @Override
-        Asked asked(JsonNode noted) {
+        QuestionAndAnswer question(JsonNode noted) {
             LocalDate start = date(noted, START);
             LocalDate end = date(noted, END);
             String from = longName(start);
@@ -188,7 +188,7 @@ public enum CalendarQuestion {
                     "Count the weekdays (excluding weekends) from %1$s to %2$s, %3$d (including both start and end dates).",
                     "Between %1$s, %3$d and %2$s, %3$d (counting both dates), what's the total count of business days"
                             + " (Monday through Friday)?");
-            return new Asked(
+            return new QuestionAndAnswer(
                     texts.stream()
                             .map(text -> text.formatted(from, to, start.getYear()))
                             .toList(),
@@ -202,21 +202,21 @@ public enum CalendarQuestion {
     /** Whether a year is a leap year. */
     IS_LEAP_YEAR("year", "is_leap") {
         @Override
-        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance) {
+        Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random) {
             int around = settings.leapYears() / 2;
-            int year = chance.from(settings.year() - around, settings.year() + around);
+            int year = random.from(settings.year() - around, settings.year() + around);
             return Map.of(YEAR, year, "is_leap", Year.isLeap(year));
         }
 
         @Override
-        Asked asked(JsonNode noted) {
-            int year = (int) GymJson.whole(noted, YEAR, 1, MOST_YEARS);
+        QuestionAndAnswer question(JsonNode noted) {
+            int year = (int) GymJson.integer(noted, YEAR, 1, MAX_YEARS);
             GymJson.require(noted.path("is_leap").asBoolean() == Year.isLeap(year), "is_leap");
             List<String> texts = List.of(
                     "Determine if the year %d is a leap year.".formatted(year),
                     "Is %d a leap year?".formatted(year),
                     "Tell me whether %d is a leap year.".formatted(year));
-            return new Asked(texts, Integer.toString(year), Reply.YES_OR_NO, Year.isLeap(year) ? "Yes" : "No");
+            return new QuestionAndAnswer(texts, Integer.toString(year), Reply.YES_OR_NO, Year.isLeap(year) ? "Yes" : "No");
         }
     };
 
@@ -228,8 +228,8 @@ public enum CalendarQuestion {
     private static final List<String> ORDINALS = List.of("first", "second", "third", "fourth", "last");
     private static final DateTimeFormatter DIGITS = DateTimeFormatter.ofPattern("MM/dd/yyyy", Locale.ENGLISH);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("MMMM d", Locale.ENGLISH);
-    private static final int MOST_DAYS = 10_000;
-    private static final int MOST_YEARS = 9999;
+    private static final int MAX_DAYS = 10_000;
+    private static final int MAX_YEARS = 9999;
 
     private final String fields;
 
@@ -255,26 +255,26 @@ public enum CalendarQuestion {
     }
 
     /** Samples a question's parameters, keyed as in reasoning-gym's metadata. */
-    abstract Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom chance);
+    abstract Map<String, Object> parameters(CalendarArithmetic settings, SequentialRandom random);
 
     /** Builds the question and its answer from the parameters. */
-    abstract Asked asked(JsonNode noted);
+    abstract QuestionAndAnswer question(JsonNode noted);
 
     /** Returns every full parameter set that is consistent with the metadata. */
     Stream<JsonNode> completed(JsonNode metadata) {
         return Stream.of(metadata);
     }
 
-    private static Map<String, Object> range(CalendarArithmetic settings, SequentialRandom chance) {
-        LocalDate start = settings.day(chance);
+    private static Map<String, Object> range(CalendarArithmetic settings, SequentialRandom random) {
+        LocalDate start = settings.day(random);
         int left = start.lengthOfYear() - start.getDayOfYear();
-        LocalDate end = start.plusDays(chance.from(0, Math.min(left, settings.mostDays())));
+        LocalDate end = start.plusDays(random.from(0, Math.min(left, settings.mostDays())));
         return new TreeMap<>(Map.of(START, start.toString(), END, end.toString()));
     }
 
     private static Stream<LocalDate> days(LocalDate start, LocalDate end) {
         long days = ChronoUnit.DAYS.between(start, end);
-        GymJson.require(days >= 0 && days <= MOST_DAYS, END);
+        GymJson.require(days >= 0 && days <= MAX_DAYS, END);
         return start.datesUntil(end.plusDays(1));
     }
 
@@ -284,20 +284,20 @@ public enum CalendarQuestion {
         return LocalDate.parse(text);
     }
 
-    private static DayOfWeek weekday(SequentialRandom chance) {
-        return DayOfWeek.of(chance.from(1, 7));
+    private static DayOfWeek weekday(SequentialRandom random) {
+        return DayOfWeek.of(random.from(1, 7));
     }
 
     private static DayOfWeek weekday(String name) {
         return DayOfWeek.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    private static String spoken(DayOfWeek day) {
+    private static String weekdayName(DayOfWeek day) {
         return day.getDisplayName(TextStyle.FULL, Locale.ENGLISH);
     }
 
-    private static String spoken(LocalDate day) {
-        return spoken(day.getDayOfWeek());
+    private static String weekdayName(LocalDate day) {
+        return weekdayName(day.getDayOfWeek());
     }
 
     /** Formats a date like "March 5". */
@@ -307,6 +307,6 @@ public enum CalendarQuestion {
 
     /** Formats a date like "Sunday, March 5". */
     private static String longName(LocalDate day) {
-        return spoken(day) + ", " + dayName(day);
+        return weekdayName(day) + ", " + dayName(day);
     }
 }

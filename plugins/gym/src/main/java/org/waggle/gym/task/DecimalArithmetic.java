@@ -34,8 +34,8 @@ public record DecimalArithmetic(
     private static final String PRECISION = "precision";
 
     private static final int LONGEST = 1000;
-    private static final int MOST_PRECISION = 30;
-    private static final String ASKED =
+    private static final int MAX_PRECISION = 30;
+    private static final String PROMPT =
             "Please solve this problem to a maximum of %d significant digits, rounding up from"
                     + " the half. Only reply with the final value.\n%s = ?";
     private static final Pattern QUESTION =
@@ -55,10 +55,10 @@ public record DecimalArithmetic(
         Check.that(largest >= 1 && largest <= 1000, "largest", largest, "must be from 1 to 1000");
         Check.that(!operators.isEmpty(), "operators", operators, "must have at least one operation");
         Check.that(
-                precision >= maxDecimals + 2 && precision <= MOST_PRECISION,
+                precision >= maxDecimals + 2 && precision <= MAX_PRECISION,
                 "precision",
                 precision,
-                "must be >= max-decimals + 2, <= " + MOST_PRECISION);
+                "must be >= max-decimals + 2, <= " + MAX_PRECISION);
         operators = List.copyOf(operators);
     }
 
@@ -68,16 +68,16 @@ public record DecimalArithmetic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        int terms = chance.from(minTerms, maxTerms);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        int terms = random.from(minTerms, maxTerms);
         List<String> numbers = new ArrayList<>();
         for (int term = 0; term < terms; term++) {
-            int decimals = chance.from(minDecimals, maxDecimals);
-            long most = BigDecimal.valueOf(largest).movePointRight(decimals).longValueExact();
-            numbers.add(BigDecimal.valueOf(chance.from(1, most), decimals).toPlainString());
+            int decimals = random.from(minDecimals, maxDecimals);
+            long max = BigDecimal.valueOf(largest).movePointRight(decimals).longValueExact();
+            numbers.add(BigDecimal.valueOf(random.from(1, max), decimals).toPlainString());
         }
         try {
-            return Optional.of(question(grouped(numbers, chance), precision, List.of(minDecimals, maxDecimals), true));
+            return Optional.of(question(grouped(numbers, random), precision, List.of(minDecimals, maxDecimals), true));
         } catch (ArithmeticException e) {
             // The expression divides by zero.
             return Optional.empty();
@@ -85,15 +85,15 @@ public record DecimalArithmetic(
     }
 
     /** Builds an expression by recursive random splits, parenthesizing each subexpression with probability 1/2. */
-    private String grouped(List<String> numbers, SequentialRandom chance) {
+    private String grouped(List<String> numbers, SequentialRandom random) {
         if (numbers.size() == 1) {
             return numbers.get(0);
         }
-        int split = chance.from(1, numbers.size() - 1);
-        String expression = grouped(numbers.subList(0, split), chance)
-                + chance.of(operators).character()
-                + grouped(numbers.subList(split, numbers.size()), chance);
-        return chance.with(0.5) ? "(" + expression + ")" : expression;
+        int split = random.from(1, numbers.size() - 1);
+        String expression = grouped(numbers.subList(0, split), random)
+                + random.of(operators).character()
+                + grouped(numbers.subList(split, numbers.size()), random);
+        return random.with(0.5) ? "(" + expression + ")" : expression;
     }
 
     /**
@@ -104,9 +104,9 @@ public record DecimalArithmetic(
         Matcher matcher = QUESTION.matcher(question);
         GymJson.require(question.length() <= LONGEST && matcher.matches(), "question");
         int precision = matcher.group(1) == null
-                ? (int) GymJson.whole(metadata, PRECISION, 1, MOST_PRECISION)
+                ? (int) GymJson.integer(metadata, PRECISION, 1, MAX_PRECISION)
                 : Integer.parseInt(matcher.group(1));
-        GymJson.require(precision >= 1 && precision <= MOST_PRECISION, "precision");
+        GymJson.require(precision >= 1 && precision <= MAX_PRECISION, "precision");
         int[] noted = places(metadata.path("difficulty").path("decimal_places"));
         String expression = matcher.group(2);
         GymJson.require(noted[1] >= decimals(expression) && noted[1] < precision, "decimal_places");
@@ -119,9 +119,9 @@ public record DecimalArithmetic(
         return new int[] {range.get(0).asInt(), range.get(1).asInt()};
     }
 
-    private static GymQuestion question(String expression, int precision, List<Integer> places, boolean saysPrecision) {
+    private static GymQuestion question(String expression, int precision, List<Integer> indices, boolean saysPrecision) {
         Map<String, Object> notes = new TreeMap<>(
-                Map.of("decimal_places", decimals(expression), "difficulty", Map.of("decimal_places", places)));
+                Map.of("decimal_places", decimals(expression), "difficulty", Map.of("decimal_places", indices)));
         if (saysPrecision) {
             notes.put(PRECISION, precision);
         }
@@ -137,7 +137,7 @@ public record DecimalArithmetic(
         return new GymQuestion(
                 GymKind.DECIMAL_ARITHMETIC,
                 expression,
-                List.of(ASKED.formatted(precision, expression)),
+                List.of(PROMPT.formatted(precision, expression)),
                 expression + "=",
                 value.toString(),
                 notes);

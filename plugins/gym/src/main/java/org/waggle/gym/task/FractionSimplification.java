@@ -67,22 +67,22 @@ public record FractionSimplification(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        long one = chance.from(minValue, maxValue);
-        long other = chance.from(minValue, maxValue);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        long one = random.from(minValue, maxValue);
+        long other = random.from(minValue, maxValue);
         long common = gcd(one, other);
         long numerator = Math.min(one, other) / common;
         long denominator = Math.max(one, other) / common;
-        long factor = chance.from(minFactor, maxFactor);
+        long factor = random.from(minFactor, maxFactor);
         return numerator < minValue
                 ? Optional.empty()
-                : Optional.of(question(numerator, denominator, factor, chance.of(styles)));
+                : Optional.of(question(numerator, denominator, factor, random.of(styles)));
     }
 
     static List<GymQuestion> remade(JsonNode metadata, String question) {
-        long most = LARGEST * LARGEST;
-        long above = GymJson.whole(metadata, "numerator", 1, most);
-        long below = GymJson.whole(metadata, "denominator", 1, most);
+        long max = LARGEST * LARGEST;
+        long above = GymJson.integer(metadata, "numerator", 1, max);
+        long below = GymJson.integer(metadata, "denominator", 1, max);
         long factor = gcd(above, below);
         Style style = Style.valueOf(GymJson.text(metadata, "style").toUpperCase(Locale.ROOT));
         return List.of(question(above / factor, below / factor, factor, style));

@@ -19,8 +19,8 @@ public sealed interface GymGenerator extends Component
     /** Returns the task that it generates. */
     GymKind kind();
 
-    /** Samples a question, or returns empty if the sample is invalid. All randomness comes from {@code chance}. */
-    Optional<GymQuestion> draw(SequentialRandom chance);
+    /** Samples a question, or returns empty if the sample is invalid. All randomness comes from {@code random}. */
+    Optional<GymQuestion> draw(SequentialRandom random);
 
     /** Regenerates questions from their metadata, for verification. */
     @FunctionalInterface

@@ -37,7 +37,7 @@ final class GymJson {
         return MAPPER.valueToTree(value);
     }
 
-    static long whole(JsonNode metadata, String name, long low, long high) {
+    static long integer(JsonNode metadata, String name, long low, long high) {
         JsonNode node = metadata.path(name);
         require(node.isIntegralNumber() && node.canConvertToLong(), name);
         require(node.asLong() >= low && node.asLong() <= high, name);
@@ -49,21 +49,21 @@ final class GymJson {
         return metadata.path(name).asText();
     }
 
-    /** Reads a list of 1 to {@code most} integers, each from 0 to 9. */
-    static int[] cells(JsonNode list, int most) {
-        require(list.isArray() && !list.isEmpty() && list.size() <= most, "list");
+    /** Reads a list of 1 to {@code max} integers, each from 0 to 9. */
+    static int[] cells(JsonNode list, int max) {
+        require(list.isArray() && !list.isEmpty() && list.size() <= max, "list");
         int[] cells = new int[list.size()];
-        for (int place = 0; place < cells.length; place++) {
-            require(list.get(place).isInt(), "cell");
-            cells[place] = list.get(place).asInt();
-            require(cells[place] >= 0 && cells[place] <= 9, "cell");
+        for (int index = 0; index < cells.length; index++) {
+            require(list.get(index).isInt(), "cell");
+            cells[index] = list.get(index).asInt();
+            require(cells[index] >= 0 && cells[index] <= 9, "cell");
         }
         return cells;
     }
 
-    static List<String> texts(JsonNode metadata, String name, int most) {
+    static List<String> texts(JsonNode metadata, String name, int max) {
         JsonNode list = metadata.path(name);
-        require(list.isArray() && !list.isEmpty() && list.size() <= most, name);
+        require(list.isArray() && !list.isEmpty() && list.size() <= max, name);
         List<String> texts = new ArrayList<>();
         for (JsonNode text : list) {
             require(text.isTextual(), name);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 record GymQuestion(
         GymKind kind, String key, List<String> wordings, String brief, String answer, Map<String, Object> metadata) {
     /** The metadata as JSON, with the task's name. */
-    String noted() {
+    String metadataJson() {
         Map<String, Object> noted = new TreeMap<>(metadata);
         noted.put("source_dataset", kind.task());
         return GymJson.written(noted);
@@ -25,7 +25,7 @@ record GymQuestion(
 
     /** Returns whether {@code others} contains all of this question's metadata. Extra fields are ignored. */
     boolean isNotedIn(JsonNode others) {
-        return isPart(GymJson.read(noted()), others);
+        return isPart(GymJson.read(metadataJson()), others);
     }
 
     private static boolean isPart(JsonNode part, JsonNode whole) {
@@ -35,7 +35,7 @@ record GymQuestion(
     }
 
     /** Returns whether a prompt is one of this question's wordings. */
-    boolean isAskedAs(String question) {
+    boolean hasWording(String question) {
         return brief.equals(question) || wordings.contains(question);
     }
 }

@@ -83,7 +83,7 @@ public record GymTask(
                     "Invalid problem index: %d (must be >= 0 and < %d)".formatted(index, heldOut));
         }
         double place = split == Split.TRAIN ? own.at("kind").uniform() : (index + 0.5) * GOLDEN % 1;
-        return drawn(kindAt(place), split, own.at("draw"));
+        return sample(kindAt(place), split, own.at("draw"));
     }
 
     private String kindAt(double place) {
@@ -102,19 +102,19 @@ public record GymTask(
         return last;
     }
 
-    private Problem drawn(String kind, Split split, Seed seed) {
+    private Problem sample(String kind, Split split, Seed seed) {
         GymShare share = mix.shares().get(kind);
         if (share == null) {
             throw new IllegalArgumentException("Unknown kind of question: " + kind);
         }
         GymGenerator generator = share.generator();
         for (int attempt = 0; attempt < TRIES; attempt++) {
-            SequentialRandom chance = new SequentialRandom(seed.at(attempt));
-            Optional<GymQuestion> question = generator.draw(chance);
+            SequentialRandom random = new SequentialRandom(seed.at(attempt));
+            Optional<GymQuestion> question = generator.draw(random);
             if (question.isPresent() && split == split(question.get())) {
                 return problem(
                         question.get(),
-                        worded(question.get(), chance),
+                        worded(question.get(), random),
                         question.get().answer(),
                         kind);
             }
@@ -130,8 +130,8 @@ public record GymTask(
         return place < heldOutShare ? Split.HELD_OUT : Split.TRAIN;
     }
 
-    private String worded(GymQuestion question, SequentialRandom chance) {
-        return wording == Wording.SHORT ? question.brief() : chance.of(question.wordings());
+    private String worded(GymQuestion question, SequentialRandom random) {
+        return wording == Wording.SHORT ? question.brief() : random.of(question.wordings());
     }
 
     private Problem problem(GymQuestion question, String text, String answer, String kind) {
@@ -146,7 +146,7 @@ public record GymTask(
     }
 
     private Problem other(Problem problem, Seed seed) {
-        return drawn(problem.extra().getOrDefault(GymProblem.KIND, ""), Split.TRAIN, seed);
+        return sample(problem.extra().getOrDefault(GymProblem.KIND, ""), Split.TRAIN, seed);
     }
 
     /**

@@ -43,7 +43,7 @@ final class GymVerifier {
         String asked = problem.prompt();
         List<GymQuestion> remade = kind.get().remade(metadata, asked);
         Optional<GymQuestion> question =
-                remade.stream().filter(one -> one.isAskedAs(asked)).findFirst();
+                remade.stream().filter(one -> one.hasWording(asked)).findFirst();
         if (question.isEmpty()) {
             return wrong("question");
         }

@@ -31,7 +31,7 @@ public record PropositionalLogic(
     private static final char FIRST = 'P';
     private static final String NOT = "¬";
     private static final List<String> OPERATORS = List.of("∧", "∨", NOT, "→", "↔");
-    private static final String ASKED = """
+    private static final String PROMPT = """
             The following question is a propositional logic reasoning question.
 
             In the question we provide a list of premises. The task is to infer a correct conclusion from the premise.
@@ -73,19 +73,19 @@ public record PropositionalLogic(
     }
 
     @Override
-    public Optional<GymQuestion> draw(SequentialRandom chance) {
-        List<String> variables = variables(chance.from(minVariables, maxVariables));
-        int count = chance.from(minPremises, maxPremises);
+    public Optional<GymQuestion> draw(SequentialRandom random) {
+        List<String> variables = variables(random.from(minVariables, maxVariables));
+        int count = random.from(minPremises, maxPremises);
         List<String> premises = new ArrayList<>();
         for (int premise = 0; premise < count; premise++) {
-            premises.add(sentence(variables, chance.from(minDepth, maxDepth), chance));
+            premises.add(sentence(variables, random.from(minDepth, maxDepth), random));
         }
         GymQuestion open = question(variables, premises, "");
         if (follows(open, contradiction(variables))) {
             return Optional.empty();
         }
         for (int attempt = 0; attempt < TRIES; attempt++) {
-            String conclusion = sentence(variables, 2, chance);
+            String conclusion = sentence(variables, 2, random);
             if (follows(open, conclusion)) {
                 return Optional.of(question(variables, premises, conclusion));
             }
@@ -93,15 +93,15 @@ public record PropositionalLogic(
         return Optional.empty();
     }
 
-    private static String sentence(List<String> variables, int depth, SequentialRandom chance) {
+    private static String sentence(List<String> variables, int depth, SequentialRandom random) {
         if (depth <= 1) {
-            return chance.of(variables);
+            return random.of(variables);
         }
-        String operator = chance.of(OPERATORS);
-        String left = sentence(variables, depth - 1, chance);
+        String operator = random.of(OPERATORS);
+        String left = sentence(variables, depth - 1, random);
         return operator.equals(NOT)
                 ? NOT + left
-                : "(%s %s %s)".formatted(left, operator, sentence(variables, depth - 1, chance));
+                : "(%s %s %s)".formatted(left, operator, sentence(variables, depth - 1, random));
     }
 
     private static String contradiction(List<String> variables) {
@@ -127,12 +127,12 @@ public record PropositionalLogic(
 
     private static List<String> variables(int count) {
         return IntStream.range(0, count)
-                .mapToObj(place -> Character.toString(FIRST + place))
+                .mapToObj(index -> Character.toString(FIRST + index))
                 .toList();
     }
 
     private static GymQuestion question(List<String> variables, List<String> premises, String conclusion) {
-        StringBuilder asked = new StringBuilder(ASKED);
+        StringBuilder asked = new StringBuilder(PROMPT);
         for (int premise = 0; premise < premises.size(); premise++) {
             asked.append("%d. %s\n.".formatted(premise + 1, premises.get(premise)));
         }

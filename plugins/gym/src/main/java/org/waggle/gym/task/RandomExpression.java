@@ -12,18 +12,18 @@ import java.util.stream.LongStream;
  * @param settings which operations, parentheses and signs may occur
  * @param digits maximum digits per sampled number
  */
-record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom chance) {
-    private static final int MOST_DIGITS_OF_A_DIVIDEND = 18;
+record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom random) {
+    private static final int MAX_DIGITS_OF_A_DIVIDEND = 18;
 
     /** Samples an expression as a list of numbers, operators and parentheses. */
     List<String> parts(int terms) {
-        int before = chance.from(1, terms);
+        int before = random.from(1, terms);
         int after = terms - before;
         List<String> parts = new ArrayList<>(before > 1 && inParentheses() ? enclosed(before) : row(before));
         if (after == 0) {
             return parts;
         }
-        BasicArithmetic.Sign operator = chance.of(settings.operators());
+        BasicArithmetic.Sign operator = random.of(settings.operators());
         if (operator == BasicArithmetic.Sign.DIVIDED_BY) {
             parts.addAll(divided(parts, after));
         } else {
@@ -34,12 +34,12 @@ record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom c
     }
 
     private boolean inParentheses() {
-        return settings.parentheses() && chance.with(0.5);
+        return settings.parentheses() && random.with(0.5);
     }
 
     private List<String> enclosed(int terms) {
         List<String> parts = new ArrayList<>();
-        parts.add(settings.negation() && chance.with(0.5) ? "-(" : "(");
+        parts.add(settings.negation() && random.with(0.5) ? "-(" : "(");
         parts.addAll(parts(terms));
         parts.add(")");
         return parts;
@@ -53,9 +53,9 @@ record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom c
         List<String> parts = new ArrayList<>();
         for (int term = 0; term < terms; term++) {
             if (term > 0) {
-                parts.add(sign(chance.of(operators)));
+                parts.add(sign(random.of(operators)));
             }
-            parts.add(Long.toString(chance.from(settings.negation() ? -largest() : 0, largest())));
+            parts.add(Long.toString(random.from(settings.negation() ? -largest() : 0, largest())));
         }
         return parts;
     }
@@ -92,17 +92,17 @@ record RandomExpression(BasicArithmetic settings, int digits, SequentialRandom c
 
     /** Samples a divisor of at most {@code digits} digits; any number divides 0. */
     private long divisor(BigInteger dividend) {
-        long magnitude = dividend.bitLength() <= 3 * MOST_DIGITS_OF_A_DIVIDEND
+        long magnitude = dividend.bitLength() <= 3 * MAX_DIGITS_OF_A_DIVIDEND
                 ? dividend.abs().longValueExact()
                 : 1;
         if (magnitude == 0) {
-            return chance.from(1, largest());
+            return random.from(1, largest());
         }
         List<Long> divisors = LongStream.rangeClosed(1, Math.min(magnitude, largest()))
                 .filter(candidate -> magnitude % candidate == 0)
                 .boxed()
                 .toList();
-        return chance.of(divisors);
+        return random.of(divisors);
     }
 
     private long largest() {

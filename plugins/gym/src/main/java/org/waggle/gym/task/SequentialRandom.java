@@ -40,10 +40,10 @@ final class SequentialRandom {
     /** Returns a shuffled copy (Fisher-Yates). */
     <T> List<T> shuffled(List<T> things) {
         List<T> shuffled = new ArrayList<>(things);
-        for (int place = shuffled.size() - 1; place > 0; place--) {
-            int other = from(0, place);
-            T kept = shuffled.get(place);
-            shuffled.set(place, shuffled.get(other));
+        for (int index = shuffled.size() - 1; index > 0; index--) {
+            int other = from(0, index);
+            T kept = shuffled.get(index);
+            shuffled.set(index, shuffled.get(other));
             shuffled.set(other, kept);
         }
         return shuffled;

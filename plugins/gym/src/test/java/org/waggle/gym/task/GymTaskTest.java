@@ -220,9 +220,9 @@ class GymTaskTest {
         int right = 0;
         for (int i = 0; i < 400; i++) {
             Problem problem = task.problem(SEED, Split.TRAIN, i);
-            String said = task.demonstration(problem, SEED.at(i));
-            assertThat(said).startsWith("<answer>").endsWith("</answer>");
-            right += said.equals("<answer>" + problem.answer() + "</answer>") ? 1 : 0;
+            String text = task.demonstration(problem, SEED.at(i));
+            assertThat(text).startsWith("<answer>").endsWith("</answer>");
+            right += text.equals("<answer>" + problem.answer() + "</answer>") ? 1 : 0;
         }
         // At least half; yes and no, and weekdays, may be right by chance.
         assertThat(right).isBetween(170, 270);

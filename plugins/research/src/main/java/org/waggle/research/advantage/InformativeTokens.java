@@ -65,10 +65,10 @@ public record InformativeTokens(
     /** Returns |advantage| × entropy for every token. */
     private static float[][] values(AdvantageEstimator advantage, ScoredGroup group) {
         float[][] values = advantage.estimate(group);
-        for (int place = 0; place < values.length; place++) {
-            float[] entropy = group.group().completions().get(place).trace().entropy();
+        for (int index = 0; index < values.length; index++) {
+            float[] entropy = group.group().completions().get(index).trace().entropy();
             for (int token = 0; token < entropy.length; token++) {
-                values[place][token] = Math.abs(values[place][token]) * entropy[token];
+                values[index][token] = Math.abs(values[index][token]) * entropy[token];
             }
         }
         return values;
@@ -89,10 +89,10 @@ public record InformativeTokens(
         public boolean[][] counted(ScoredGroup group) {
             float[][] values = values(advantage, group);
             boolean[][] counted = new boolean[values.length][];
-            for (int place = 0; place < values.length; place++) {
-                counted[place] = new boolean[values[place].length];
-                for (int token = 0; token < counted[place].length; token++) {
-                    counted[place][token] = values[place][token] >= threshold;
+            for (int index = 0; index < values.length; index++) {
+                counted[index] = new boolean[values[index].length];
+                for (int token = 0; token < counted[index].length; token++) {
+                    counted[index][token] = values[index][token] >= threshold;
                 }
             }
             return counted;

@@ -61,12 +61,12 @@ public record AdaptiveSampling(
                         group -> group.id().ordinal(),
                         Collectors.flatMapping(group -> group.samples().stream(), Collectors.toList())));
         return IntStream.range(0, problems)
-                .filter(problem -> isLacking(seen.getOrDefault(problem, List.of())))
+                .filter(problem -> needsMoreSamples(seen.getOrDefault(problem, List.of())))
                 .mapToObj(problem -> new Allotment(problem, samples))
                 .toList();
     }
 
-    private boolean isLacking(List<SampleSummary> seen) {
+    private boolean needsMoreSamples(List<SampleSummary> seen) {
         long found = seen.stream().filter(sample -> sample.reward() > threshold).count();
         return found < right || seen.size() - found < wrong;
     }

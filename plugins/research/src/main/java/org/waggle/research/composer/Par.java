@@ -51,11 +51,11 @@ public record Par(
 
     @Override
     public double[] compose(Group group, SortedMap<String, Scores> channels, StepContext context) {
-        Scores scores = said(channel, channels);
+        Scores scores = scoresOf(channel, channels);
         double[] values = new double[group.size()];
         SortedMap<String, Scores> bounded = new TreeMap<>(channels);
         for (String reference : references) {
-            Scores other = said(reference, channels);
+            Scores other = scoresOf(reference, channels);
             for (int i = 0; i < values.length; i++) {
                 double difference = steepness * (scores.values()[i] - other.values()[i]);
                 if (scores.applies(i) && other.applies(i)) {
@@ -68,7 +68,7 @@ public record Par(
         return composer.compose(group, bounded, context);
     }
 
-    private static Scores said(String name, SortedMap<String, Scores> channels) {
+    private static Scores scoresOf(String name, SortedMap<String, Scores> channels) {
         Scores scores = channels.get(name);
         if (scores == null) {
             throw RunException.input("Invalid channel: %s (must be one of %s)", name, channels.keySet());

@@ -101,7 +101,7 @@ public record ContaminationAudit(
         SortedMap<String, Double> measured = greedy().measure(group);
         measured.keySet().retainAll(metrics());
         if (!cut.rest().isBlank()) {
-            SplitQuestion.Likeness likeness =
+            SplitQuestion.Similarity likeness =
                     cut.likeness(group.group().completions().get(0).text());
             measured.put(EXACT, likeness.isExact() ? 1.0 : 0.0);
             measured.put(ROUGE, likeness.rougeL());

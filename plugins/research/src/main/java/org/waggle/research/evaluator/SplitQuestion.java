@@ -43,12 +43,12 @@ record SplitQuestion(String beginning, String rest) {
     }
 
     /** Compares a completion of the prefix with the true remainder. */
-    Likeness likeness(String completion) {
+    Similarity likeness(String completion) {
         boolean hasWords = (beginning + rest).strip().split(SPACE).length > 1;
         List<String> wanted = units(rest, hasWords);
         List<String> said = units(completion, hasWords);
         List<String> asFar = said.subList(0, Math.min(said.size(), wanted.size()));
-        return new Likeness(asFar.equals(wanted), rougeL(asFar, wanted));
+        return new Similarity(asFar.equals(wanted), rougeL(asFar, wanted));
     }
 
     /**
@@ -57,7 +57,7 @@ record SplitQuestion(String beginning, String rest) {
      * @param isExact whether each word is the same
      * @param rougeL ROUGE-L: the length of the longest common subsequence divided by the mean length
      */
-    record Likeness(boolean isExact, double rougeL) {}
+    record Similarity(boolean isExact, double rougeL) {}
 
     private static double rougeL(List<String> said, List<String> wanted) {
         int[] common = new int[wanted.size() + 1];

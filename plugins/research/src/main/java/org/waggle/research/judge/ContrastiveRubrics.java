@@ -129,10 +129,10 @@ public record ContrastiveRubrics(
                         pair.chosen(),
                         RowTask.REJECTED,
                         pair.rejected()));
-        GenerationResponse reply = generator.reply(request, seed.at("rubric"), writer.settings(attempts));
-        String rubric = reply.said();
-        if (!reply.flaw().isEmpty() || rubric.isEmpty() || copies(rubric, problem, pair)) {
-            return new Attempt(rubric, List.of(), reply.flaw());
+        GenerationResponse response = generator.response(request, seed.at("rubric"), writer.settings(attempts));
+        String rubric = response.finalText();
+        if (!response.flaw().isEmpty() || rubric.isEmpty() || copies(rubric, problem, pair)) {
+            return new Attempt(rubric, List.of(), response.flaw());
         }
         return tested(generator, group, rubric, seed);
     }
@@ -142,14 +142,14 @@ public record ContrastiveRubrics(
         List<Critique> critiques =
                 new ArrayList<>(List.of(Critique.selected(writer.text().forCriteria(group.problem()), rubric)));
         for (LabelledQuestion question : LabelledQuestion.bothOrders(writer, group, rubric)) {
-            GenerationResponse reply =
-                    generator.reply(question.prompt(), seed.at(critiques.size()), writer.settings(1));
-            Optional<Boolean> isCorrect = question.isAnsweredBy(reply);
+            GenerationResponse response =
+                    generator.response(question.prompt(), seed.at(critiques.size()), writer.settings(1));
+            Optional<Boolean> isCorrect = question.isAnsweredBy(response);
             if (!isCorrect.orElse(false)) {
                 return new Attempt(
-                        rubric, List.of(), isCorrect.isEmpty() ? question.line().objection(reply) : "");
+                        rubric, List.of(), isCorrect.isEmpty() ? question.line().findError(response) : "");
             }
-            critiques.add(Critique.selected(generator.redacted(question.prompt()), reply.text()));
+            critiques.add(Critique.selected(generator.redacted(question.prompt()), response.text()));
         }
         return new Attempt(rubric, critiques, "");
     }

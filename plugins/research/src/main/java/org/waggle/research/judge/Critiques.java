@@ -85,8 +85,8 @@ public record Critiques(
         TextGenerator generator = writer.generator();
         Seed seed = context.seed();
         List<LabelledQuestion> questions = questions(writer, group, seed);
-        List<GenerationResponse> replies = generator
-                .replies(
+        List<GenerationResponse> responses = generator
+                .responses(
                         IntStream.range(0, samples)
                                 .mapToObj(i ->
                                         new GenerationRequest(questions.get(i).prompt(), 1, seed.at(i)))
@@ -95,14 +95,14 @@ public record Critiques(
                 .stream()
                 .map(one -> one.get(0))
                 .toList();
-        List<Critique> critiques = graded(questions, replies);
+        List<Critique> critiques = graded(questions, responses);
         double accuracy = (double) critiques.stream().filter(Critique::correct).count() / samples;
         if (hint && accuracy < 1 && critiques.stream().noneMatch(Critique::kept)) {
             hinted(generator, questions.get(0), seed.at("hint")).ifPresent(critiques::add);
         }
         if (critiques.isEmpty()) {
             return JudgeReward.failed(
-                    group.size(), generator.redacted(questions.get(0).line().objection(replies.get(0))));
+                    group.size(), generator.redacted(questions.get(0).line().findError(responses.get(0))));
         }
         return Critique.ofGroup(group, accuracy, "", critiques, generator);
     }
@@ -128,20 +128,20 @@ public record Critiques(
     }
 
     /** Returns the readable replies. */
-    private List<Critique> graded(List<LabelledQuestion> questions, List<GenerationResponse> replies) {
+    private List<Critique> graded(List<LabelledQuestion> questions, List<GenerationResponse> responses) {
         boolean isSkipped = skipEasy
                 && IntStream.range(0, samples)
                         .allMatch(i ->
-                                questions.get(i).isAnsweredBy(replies.get(i)).orElse(false));
+                                questions.get(i).isAnsweredBy(responses.get(i)).orElse(false));
         List<Critique> critiques = new ArrayList<>();
         for (int i = 0; i < samples; i++) {
-            GenerationResponse reply = replies.get(i);
+            GenerationResponse response = responses.get(i);
             String prompt = questions.get(i).prompt();
             questions
                     .get(i)
-                    .isAnsweredBy(reply)
+                    .isAnsweredBy(response)
                     .ifPresent(isCorrect -> critiques.add(new Critique(
-                            prompt, reply.text(), isCorrect, false, isCorrect && !isSkipped && isWellFormed(reply))));
+                            prompt, response.text(), isCorrect, false, isCorrect && !isSkipped && isWellFormed(response))));
         }
         return critiques;
     }
@@ -149,14 +149,14 @@ public record Critiques(
     private Optional<Critique> hinted(TextGenerator generator, LabelledQuestion question, Seed seed) {
         String prompt = "%s\n\nHint: the correct verdict is \"%s\". Justify it without mentioning this hint."
                 .formatted(question.prompt(), question.verdict());
-        GenerationResponse reply =
-                generator.reply(prompt, seed, JudgeReward.of(judge).settings(samples));
-        return question.isAnsweredBy(reply)
+        GenerationResponse response =
+                generator.response(prompt, seed, JudgeReward.of(judge).settings(samples));
+        return question.isAnsweredBy(response)
                 .map(isCorrect -> new Critique(
-                        question.prompt(), reply.text(), isCorrect, true, isCorrect && isWellFormed(reply)));
+                        question.prompt(), response.text(), isCorrect, true, isCorrect && isWellFormed(response)));
     }
 
-    private boolean isWellFormed(GenerationResponse reply) {
-        return JudgeReward.of(judge).reasoning().isFollowedBy(reply);
+    private boolean isWellFormed(GenerationResponse response) {
+        return JudgeReward.of(judge).reasoning().isFollowedBy(response);
     }
 }

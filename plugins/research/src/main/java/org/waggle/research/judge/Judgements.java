@@ -104,7 +104,7 @@ public record Judgements(
         if (asked().separator().isEmpty() && seed.at("beginning").uniform() < beginnings) {
             return asked(problem, List.of(beginning(reply.text())), 0);
         }
-        List<String> steps = new ReasoningSteps(asked().separator()).beginnings(reply.text());
+        List<String> steps = new ReasoningSteps(asked().separator()).prefixes(reply.text());
         if (steps.size() == reply.labels().length) {
             int step = (int) seed.at("step").below(steps.size());
             return asked(problem, List.of(steps.get(step)), reply.labels()[step]);

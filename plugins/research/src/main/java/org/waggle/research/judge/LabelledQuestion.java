@@ -62,8 +62,8 @@ record LabelledQuestion(String prompt, String verdict, VerdictLine line) {
     }
 
     /** Returns whether a response has the correct verdict; empty if it has none. */
-    Optional<Boolean> isAnsweredBy(GenerationResponse reply) {
+    Optional<Boolean> isAnsweredBy(GenerationResponse response) {
         double[] correct = line.scores(new GenerationResponse(verdict, "")).orElseThrow();
-        return line.scores(reply).map(scores -> VerdictReward.agree(correct, scores));
+        return line.scores(response).map(scores -> VerdictReward.agree(correct, scores));
     }
 }

@@ -68,18 +68,18 @@ public record ProcessJudge(
         List<List<String>> steps = group.completions().stream()
                 .map(completion -> steps(completion.text()))
                 .toList();
-        List<GenerationRequest> questions = IntStream.range(0, group.size())
+        List<GenerationRequest> requests = IntStream.range(0, group.size())
                 .mapToObj(i -> new GenerationRequest(
                         prompt(group.problem(), steps.get(i)),
                         verifier.votes(),
                         context.seed().at(group.completions().get(i).sample())))
                 .toList();
-        List<List<GenerationResponse>> replies = generator.replies(questions, verifier.settings(verifier.votes()));
+        List<List<GenerationResponse>> responses = generator.responses(requests, verifier.settings(verifier.votes()));
         return IntStream.range(0, group.size())
                 .mapToObj(i -> counted(
                         generator,
-                        questions.get(i),
-                        replies.get(i),
+                        requests.get(i),
+                        responses.get(i),
                         steps.get(i).size()))
                 .reduce(Scores.of(), Scores::followedBy);
     }
@@ -102,14 +102,14 @@ public record ProcessJudge(
 
     /** Returns the scores of one completion. */
     private Scores counted(
-            TextGenerator generator, GenerationRequest question, List<GenerationResponse> replies, int steps) {
-        List<Verification> votes = replies.stream()
-                .flatMap(reply -> Verification.of(reply, steps).stream())
+            TextGenerator generator, GenerationRequest request, List<GenerationResponse> responses, int steps) {
+        List<Verification> votes = responses.stream()
+                .flatMap(response -> Verification.of(response, steps).stream())
                 .toList();
         if (votes.isEmpty()) {
-            GenerationResponse first = replies.get(0);
+            GenerationResponse first = responses.get(0);
             Remark why = new Remark(
-                    generator.redacted(first.text()), generator.redacted(Verification.objection(first, steps)));
+                    generator.redacted(first.text()), generator.redacted(Verification.findError(first, steps)));
             return new Scores(new double[] {Double.NaN}, new double[1][0], List.of(why));
         }
         double[] shares = IntStream.rangeClosed(0, steps)
@@ -125,7 +125,7 @@ public record ProcessJudge(
         List<Critique> consensus = votes.stream()
                 .filter(vote -> vote.labels().equals(majority))
                 .limit(1)
-                .map(vote -> Critique.selected(question.text(), vote.text()))
+                .map(vote -> Critique.selected(request.text(), vote.text()))
                 .toList();
         Remark remark = new Remark(
                 generator.redacted(

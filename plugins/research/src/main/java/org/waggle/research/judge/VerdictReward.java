@@ -41,19 +41,19 @@ public record VerdictReward(
         double[] right = line.scores(new GenerationResponse(answer, ""))
                 .orElseThrow(() -> RunException.input(
                         "Invalid answer: %s of problem %s (must be a verdict: %s)",
-                        answer, problem.id(), form.wanted()));
+                        answer, problem.id(), form.formatInstruction()));
         Optional<double[]> said = line.scores(new GenerationResponse(completion.text(), ""));
         return said.isPresent() && agree(right, said.get()) ? 1 : 0;
     }
 
     /** Whether scores equal a single correct one, or rank several as the correct ones do. */
-    static boolean agree(double[] right, double[] said) {
+    static boolean agree(double[] right, double[] values) {
         if (right.length == 1) {
-            return right[0] == said[0];
+            return right[0] == values[0];
         }
         for (int better = 0; better < right.length; better++) {
             for (int worse = 0; worse < right.length; worse++) {
-                if (right[better] > right[worse] && said[better] <= said[worse]) {
+                if (right[better] > right[worse] && values[better] <= values[worse]) {
                     return false;
                 }
             }

@@ -25,33 +25,33 @@ record Verification(String text, List<Boolean> labels) {
     static String instruction(int steps) {
         return ("Verify each of the %d steps in order, also after a mistake. For step N, write your check and then a"
                         + " line that has only \"Step N: correct\" or \"Step N: incorrect\". %s")
-                .formatted(steps, LAST_LINE.wanted());
+                .formatted(steps, LAST_LINE.formatInstruction());
     }
 
     /**
      * Parses a reply; empty unless it has a verdict and labels the steps from 1 to {@code steps}, once and in order.
      */
-    static Optional<Verification> of(GenerationResponse reply, int steps) {
+    static Optional<Verification> of(GenerationResponse response, int steps) {
         List<Boolean> labels = new ArrayList<>();
-        for (MatchResult label : LABEL.matcher(reply.said()).results().toList()) {
+        for (MatchResult label : LABEL.matcher(response.finalText()).results().toList()) {
             if (Integer.parseInt(label.group(1)) != labels.size() + 1) {
                 return Optional.empty();
             }
             labels.add(label.group(2).equalsIgnoreCase("correct"));
         }
         return LAST_LINE
-                .scores(reply)
+                .scores(response)
                 .filter(any -> labels.size() == steps)
                 .map(verdict -> new Verification(
-                        reply.text(),
+                        response.text(),
                         Stream.concat(labels.stream(), Stream.of(verdict[0] == 1))
                                 .toList()));
     }
 
     /** Returns why a reply cannot be parsed. */
-    static String objection(GenerationResponse reply, int steps) {
-        return LAST_LINE.scores(reply).isEmpty()
-                ? LAST_LINE.objection(reply)
+    static String findError(GenerationResponse response, int steps) {
+        return LAST_LINE.scores(response).isEmpty()
+                ? LAST_LINE.findError(response)
                 : ("Cannot read the judge's step labels (must be one line 'Step N: correct' or 'Step N: incorrect' for"
                                 + " each N from 1 to %d, in order)")
                         .formatted(steps);

@@ -50,7 +50,7 @@ public record AdaptiveEntropyBonus(
 
     @Override
     public ItemLoss loss(TrainingItem item, List<TokenArrays> sequences, BatchTotals totals) {
-        return EntropyTerm.takenFrom(objective.loss(item, sequences, totals), sequences, sequence -> {
+        return EntropyTerm.subtractedFrom(objective.loss(item, sequences, totals), sequences, sequence -> {
             double[] weights = weights(sequence);
             for (int token = 0; token < weights.length; token++) {
                 weights[token] *= item.weight() * aggregation.tokenWeight(sequence, totals);

@@ -39,7 +39,7 @@ public record EntropySft(
 
     @Override
     public SequenceLoss sequenceLoss(TokenArrays sequence) {
-        int[] taken = taken(sequence);
+        int[] taken = selectedTokens(sequence);
         // Rescale the mean over all trained tokens to a mean over the selected ones.
         double weight = (double) sequence.trainedTokens() / taken.length;
         double[] slopes = new double[sequence.length()];
@@ -51,7 +51,7 @@ public record EntropySft(
         return new SequenceLoss(loss, slopes);
     }
 
-    private int[] taken(TokenArrays sequence) {
+    private int[] selectedTokens(TokenArrays sequence) {
         return IntStream.range(0, sequence.length())
                 .filter(token -> sequence.trained()[token])
                 .boxed()

@@ -169,8 +169,8 @@ public record PosteriorReward(
     }
 
     @Override
-    public Optional<JudgeModel> asked() {
-        return scorer().asked();
+    public Optional<JudgeModel> localModel() {
+        return scorer().localModel();
     }
 
     @Override

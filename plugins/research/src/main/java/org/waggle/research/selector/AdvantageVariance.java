@@ -59,12 +59,12 @@ public record AdvantageVariance(
     private static List<Sample> samples(GroupSummary group, Seed seed) {
         double[] advantages = ADVANTAGE.advantages(group.rewards());
         List<Sample> samples = new ArrayList<>();
-        for (int place = 0; place < advantages.length; place++) {
-            int sample = group.samples().get(place).sample();
+        for (int index = 0; index < advantages.length; index++) {
+            int sample = group.samples().get(index).sample();
             samples.add(new Sample(
                     group.id(),
                     sample,
-                    advantages[place],
+                    advantages[index],
                     seed.at(group.id().ordinal()).at(sample).bits()));
         }
         return samples;
@@ -78,21 +78,21 @@ public record AdvantageVariance(
     static int highest(double[] sorted, int wanted) {
         double sum = 0;
         double squares = 0;
-        for (int place = sorted.length - wanted; place < sorted.length; place++) {
-            sum += sorted[place];
-            squares += sorted[place] * sorted[place];
+        for (int index = sorted.length - wanted; index < sorted.length; index++) {
+            sum += sorted[index];
+            squares += sorted[index] * sorted[index];
         }
         int best = 0;
-        double most = wanted * squares - sum * sum;
+        double max = wanted * squares - sum * sum;
         for (int count = 1; count <= wanted; count++) {
             double in = sorted[count - 1];
             double out = sorted[sorted.length - wanted + count - 1];
             sum += in - out;
             squares += in * in - out * out;
             double spread = wanted * squares - sum * sum;
-            if (spread > most) {
+            if (spread > max) {
                 best = count;
-                most = spread;
+                max = spread;
             }
         }
         return best;

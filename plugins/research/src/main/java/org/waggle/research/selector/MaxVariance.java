@@ -53,7 +53,7 @@ public record MaxVariance(
     private List<SampleSummary> ends(List<SampleSummary> sorted, int highest) {
         int skipped = sorted.size() - Math.min(keep, sorted.size());
         return IntStream.range(0, sorted.size())
-                .filter(place -> place < highest || place >= highest + skipped)
+                .filter(index -> index < highest || index >= highest + skipped)
                 .mapToObj(sorted::get)
                 .toList();
     }

@@ -71,7 +71,7 @@ public record PolicyFiltration(
         return IntStream.range(0, draws)
                 .map(draw -> seed.at(draw).among(weights))
                 .mapToObj(
-                        place -> Pick.of(group.id(), group.samples().get(place).sample()))
+                        index -> Pick.of(group.id(), group.samples().get(index).sample()))
                 .toList();
     }
 

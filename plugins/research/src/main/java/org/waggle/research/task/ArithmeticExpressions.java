@@ -36,9 +36,9 @@ final class ArithmeticExpressions {
         BigInteger[] rankAndClass = number.divideAndRemainder(classes());
         MembersOfClass members = new MembersOfClass();
         build(new Digits(rankAndClass[1]), members);
-        BigInteger rank = new Permutation(members.count, RANK_KEY).place(rankAndClass[0]);
+        BigInteger rank = new Permutation(members.count, RANK_KEY).permute(rankAndClass[0]);
         Digits leaves = new Digits(rank);
-        return build(new Digits(rankAndClass[1]), (kind, least) -> kind.leaf(leaves.next(kind.count(least)), least));
+        return build(new Digits(rankAndClass[1]), (kind, min) -> kind.leaf(leaves.next(kind.count(min)), min));
     }
 
     private BigInteger classes() {
@@ -61,9 +61,9 @@ final class ArithmeticExpressions {
     }
 
     /** Builds the tree with the given shape index. Shapes are ordered by decreasing size of the left subtree. */
-    private ArithmeticExpression build(int size, long shape, int least, Source source) {
+    private ArithmeticExpression build(int size, long shape, int min, Source source) {
         if (size == 0) {
-            return source.leaves.leaf(KINDS[source.digits.next(KINDS.length)], least);
+            return source.leaves.leaf(KINDS[source.digits.next(KINDS.length)], min);
         }
         int left = size - 1;
         long rest = shape;
@@ -91,7 +91,7 @@ final class ArithmeticExpressions {
 
     /** Creates a leaf of the given kind whose base or numerator is at least {@code least}. */
     private interface Leaves {
-        ArithmeticExpression leaf(LeafKind kind, int least);
+        ArithmeticExpression leaf(LeafKind kind, int min);
     }
 
     private record Source(Digits digits, Leaves leaves) {}
@@ -101,9 +101,9 @@ final class ArithmeticExpressions {
         private BigInteger count = BigInteger.ONE;
 
         @Override
-        public ArithmeticExpression leaf(LeafKind kind, int least) {
-            count = count.multiply(BigInteger.valueOf(kind.count(least)));
-            return kind.leaf(0, least);
+        public ArithmeticExpression leaf(LeafKind kind, int min) {
+            count = count.multiply(BigInteger.valueOf(kind.count(min)));
+            return kind.leaf(0, min);
         }
     }
 

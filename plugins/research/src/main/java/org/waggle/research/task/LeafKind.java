@@ -11,16 +11,16 @@ enum LeafKind {
 
     private static final int LARGEST = 100;
 
-    /** Returns the number of distinct leaves whose base or numerator is at least {@code least}. */
-    int count(int least) {
-        int numbers = LARGEST + 1 - least;
+    /** Returns the number of distinct leaves whose base or numerator is at least {@code min}. */
+    int count(int min) {
+        int numbers = LARGEST + 1 - min;
         return this == FRACTION ? numbers * LARGEST : numbers;
     }
 
     /** Returns the leaf for a digit from 0 to {@link #count} - 1. Different digits give different texts. */
-    ArithmeticExpression leaf(int digit, int least) {
-        int numbers = LARGEST + 1 - least;
-        int number = least + digit % numbers;
+    ArithmeticExpression leaf(int digit, int min) {
+        int numbers = LARGEST + 1 - min;
+        int number = min + digit % numbers;
         int denominator = 1 + digit / numbers;
         return switch (this) {
             case INTEGER -> power(number, 1, Integer.toString(number));

@@ -39,7 +39,7 @@ public record RandomCalculation(
         @Default("256") @Doc("Size of the held-out set. The set does not depend on the seed.")
         long heldOut)
         implements Task {
-    private static final BigInteger MOST_PROBLEMS = BigInteger.ONE.shiftLeft(62);
+    private static final BigInteger MAX_PROBLEMS = BigInteger.ONE.shiftLeft(62);
     private static final int BLOCK = 32;
     private static final String EXPRESSION = "expression";
     private static final Seed KEY = new Seed(0).at("random-calculation");
@@ -68,7 +68,7 @@ public record RandomCalculation(
     @Override
     public Problem problem(Seed seed, Split split, long index) {
         return switch (split) {
-            case TRAIN -> problem(heldOut + new Epochs(size(split), seed.at("random-calculation")).place(index));
+            case TRAIN -> problem(heldOut + new Epochs(size(split), seed.at("random-calculation")).problemAt(index));
             case HELD_OUT -> problem(Indices.check(index, heldOut));
         };
     }
@@ -77,8 +77,8 @@ public record RandomCalculation(
         ArithmeticExpressions expressions = new ArithmeticExpressions(operations);
         Permutation shuffle = new Permutation(expressions.count(), KEY);
         BigInteger block = BigInteger.valueOf(number).multiply(BigInteger.valueOf(blockLength(operations)));
-        for (int place = 0; place < blockLength(operations); place++) {
-            ArithmeticExpression expression = expressions.at(shuffle.place(block.add(BigInteger.valueOf(place))));
+        for (int index = 0; index < blockLength(operations); index++) {
+            ArithmeticExpression expression = expressions.at(shuffle.permute(block.add(BigInteger.valueOf(index))));
             Optional<Rational> value = expression.value();
             if (value.isPresent()) {
                 String text = expression.text();
@@ -104,7 +104,7 @@ public record RandomCalculation(
         return new ArithmeticExpressions(operations)
                 .count()
                 .divide(BigInteger.valueOf(blockLength(operations)))
-                .min(MOST_PROBLEMS)
+                .min(MAX_PROBLEMS)
                 .longValueExact();
     }
 }

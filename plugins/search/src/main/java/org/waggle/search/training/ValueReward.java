@@ -60,15 +60,15 @@ public record ValueReward(
 
     @Override
     public Scores score(Group group, StepContext context) {
-        return asked().orElseThrow().use(open -> score(open, group));
+        return localModel().orElseThrow().use(open -> score(open, group));
     }
 
     private Scores score(OpenPolicy open, Group group) {
-        CompletionEncoder replies = new CompletionEncoder(open.prompts());
-        int[] ending = replies.reply(group.problem(), "").tokens();
+        CompletionEncoder encoder = new CompletionEncoder(open.prompts());
+        int[] ending = encoder.completion(group.problem(), "").tokens();
         List<int[]> texts = group.completions().stream()
                 .map(each -> tokens(
-                        replies.reply(group.problem(), each.text()),
+                        encoder.completion(group.problem(), each.text()),
                         each.stop() == StopReason.LENGTH ? ending : new int[0]))
                 .toList();
         int[] shared = Arrays.copyOf(
@@ -121,7 +121,7 @@ public record ValueReward(
     }
 
     @Override
-    public Optional<JudgeModel> asked() {
+    public Optional<JudgeModel> localModel() {
         return Optional.of(new JudgeModel(
                 model, JudgeModel.Answer.VALUES, Prompting.AUTO, Map.of(), precision, quantization, threads));
     }

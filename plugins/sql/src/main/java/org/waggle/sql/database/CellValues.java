@@ -135,10 +135,10 @@ final class CellValues {
             return exact.toPlainString();
         }
         String text = value == null ? "NULL" : value.toString();
-        return cut(text).replace("\n", "\\n");
+        return truncate(text).replace("\n", "\\n");
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         if (text.length() <= SHOWN_CHARACTERS) {
             return text;
         }

@@ -33,8 +33,8 @@ record Box(double left, double top, double right, double bottom) {
                 .filter(box -> box.left <= box.right && box.top <= box.bottom);
     }
 
-    private static double edge(MatchResult edges, int place) {
-        return Double.parseDouble(edges.group(place));
+    private static double edge(MatchResult edges, int index) {
+        return Double.parseDouble(edges.group(index));
     }
 
     double area() {

@@ -63,12 +63,12 @@ public record Grounding(
     }
 
     private static double size(Problem problem, String column) {
-        String said = problem.extra().getOrDefault(column, "");
-        if (!said.matches("[0-9]{1,6}") || Integer.parseInt(said) == 0) {
+        String text = problem.extra().getOrDefault(column, "");
+        if (!text.matches("[0-9]{1,6}") || Integer.parseInt(text) == 0) {
             throw RunException.input(
                     "Invalid %s: '%s' of problem %s (must be the screen size, an integer >= 1)",
-                    column, said, problem.id());
+                    column, text, problem.id());
         }
-        return Integer.parseInt(said);
+        return Integer.parseInt(text);
     }
 }

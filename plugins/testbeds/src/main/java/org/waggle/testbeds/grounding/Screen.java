@@ -16,10 +16,10 @@ import org.waggle.common.data.Seed;
  */
 record Screen(int size, List<Box> boxes, int asked) {
     /** Samples a screen; empty if two boxes overlap. */
-    static Optional<Screen> drawn(ScreenBoxes task, Seed seed) {
+    static Optional<Screen> sample(ScreenBoxes task, Seed seed) {
         List<Box> boxes = new ArrayList<>();
-        for (int place = 0; place < task.boxes(); place++) {
-            Box box = box(task, seed.at("box").at(place));
+        for (int index = 0; index < task.boxes(); index++) {
+            Box box = box(task, seed.at("box").at(index));
             if (boxes.stream().anyMatch(other -> other.overlap(box) > 0)) {
                 return Optional.empty();
             }
@@ -37,7 +37,7 @@ record Screen(int size, List<Box> boxes, int asked) {
         return new Box(left, top, left + width, top + height);
     }
 
-    Box wanted() {
+    Box target() {
         return boxes.get(asked);
     }
 
@@ -45,18 +45,18 @@ record Screen(int size, List<Box> boxes, int asked) {
         return label(asked);
     }
 
-    private static char label(int place) {
-        return (char) ('A' + place);
+    private static char label(int index) {
+        return (char) ('A' + index);
     }
 
     /** Renders the grid, with a dot for each empty cell. */
     String text() {
         char[][] cells = new char[size][size];
         Arrays.stream(cells).forEach(row -> Arrays.fill(row, '.'));
-        for (int place = 0; place < boxes.size(); place++) {
-            Box box = boxes.get(place);
+        for (int index = 0; index < boxes.size(); index++) {
+            Box box = boxes.get(index);
             for (int row = (int) box.top(); row < box.bottom(); row++) {
-                Arrays.fill(cells[row], (int) box.left(), (int) box.right(), label(place));
+                Arrays.fill(cells[row], (int) box.left(), (int) box.right(), label(index));
             }
         }
         return Arrays.stream(cells).map(String::valueOf).collect(Collectors.joining("\n"));

@@ -67,9 +67,9 @@ public record ScreenBoxes(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
-        Screen screen = question(seed, split, draw -> Screen.drawn(this, draw));
-        Box wanted = screen.wanted();
+    public Problem sample(Seed seed, Split split) {
+        Screen screen = question(seed, split, draw -> Screen.sample(this, draw));
+        Box wanted = screen.target();
         String side = Integer.toString(size);
         return new Problem(
                 screen.label() + " in " + screen.text().replace('\n', '/'),
@@ -79,8 +79,8 @@ public record ScreenBoxes(
     }
 
     private double difficulty(double area) {
-        double least = 1.0 / maxSide / maxSide;
-        double most = 1.0 / minSide / minSide;
-        return least == most ? 1 : 0.5 + (1 / area - least) / (most - least);
+        double min = 1.0 / maxSide / maxSide;
+        double max = 1.0 / minSide / minSide;
+        return min == max ? 1 : 0.5 + (1 / area - min) / (max - min);
     }
 }

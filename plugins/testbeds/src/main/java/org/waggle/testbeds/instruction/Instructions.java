@@ -70,8 +70,8 @@ public record Instructions(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
-        List<Constraint> asked = question(seed, split, draw -> Optional.of(asked(draw)));
+    public Problem sample(Seed seed, Split split) {
+        List<Constraint> asked = question(seed, split, draw -> Optional.of(sampleConstraints(draw)));
         String lines = asked.stream().map(Constraint::toString).collect(Collectors.joining("\n"));
         String words = asked.stream().map(Constraint::words).collect(Collectors.joining(", "));
         return new Problem(
@@ -82,7 +82,7 @@ public record Instructions(
     }
 
     /** Samples constraints of distinct kinds. They are consistent, because none requires the forbidden letter. */
-    private List<Constraint> asked(Seed seed) {
+    private List<Constraint> sampleConstraints(Seed seed) {
         String absent = letter(letters, seed.at("absent"));
         String others = letters.replace(absent, "");
         long count = 1 + seed.at("count").below(constraints);
@@ -106,8 +106,8 @@ public record Instructions(
     }
 
     private static String letter(String letters, Seed seed) {
-        int place = (int) seed.below(letters.length());
-        return letters.substring(place, place + 1);
+        int index = (int) seed.below(letters.length());
+        return letters.substring(index, index + 1);
     }
 
     /** Samples a string that satisfies the constraints, with random allowed letters in the free positions. */
@@ -117,8 +117,8 @@ public record Instructions(
         String allowed = letters.replace(values.getOrDefault(Kind.WITHOUT, ""), "");
         int length = Integer.parseInt(values.getOrDefault(Kind.LENGTH, Long.toString(length(seed.at("length")))));
         List<String> string = new ArrayList<>();
-        for (int place = 0; place < length; place++) {
-            string.add(letter(allowed, seed.at(place)));
+        for (int index = 0; index < length; index++) {
+            string.add(letter(allowed, seed.at(index)));
         }
         int inside = (int) (1 + seed.at("inside").below(length - 2L));
         string.set(inside, values.getOrDefault(Kind.CONTAINS, string.get(inside)));
@@ -128,7 +128,7 @@ public record Instructions(
     }
 
     @Override
-    public String reply(Problem problem, Seed seed) {
+    public String completion(Problem problem, Seed seed) {
         return met(Constraint.of(problem), seed);
     }
 }

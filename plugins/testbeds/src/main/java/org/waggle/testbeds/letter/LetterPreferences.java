@@ -68,13 +68,13 @@ public record LetterPreferences(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
-        String asked = question(seed, split, this::asked);
+    public Problem sample(Seed seed, Split split) {
+        String asked = question(seed, split, this::sampleLetters);
         List<String> pairs = asked.chars()
                 .mapToObj(letter -> letter((char) letter - 'a') + letter((char) letter - 'a' + 1))
                 .toList();
         String best = IntStream.range(0, GoldLetters.LENGTH / 2)
-                .mapToObj(place -> pairs.get(place % pairs.size()))
+                .mapToObj(index -> pairs.get(index % pairs.size()))
                 .collect(Collectors.joining());
         return new Problem(
                 asked,
@@ -87,27 +87,27 @@ public record LetterPreferences(
      * Samples sorted letters; empty if two are equal or adjacent, since overlapping bigrams would make some prompts
      * easier.
      */
-    private Optional<String> asked(Seed seed) {
-        int[] places = IntStream.range(0, letters)
+    private Optional<String> sampleLetters(Seed seed) {
+        int[] indices = IntStream.range(0, letters)
                 .map(letter -> (int) seed.at(letter).below(ALPHABET))
                 .sorted()
                 .toArray();
         boolean isApart = IntStream.range(0, letters)
-                .allMatch(i -> Math.floorMod(places[(i + 1) % letters] - places[i], ALPHABET) > 1);
+                .allMatch(i -> Math.floorMod(indices[(i + 1) % letters] - indices[i], ALPHABET) > 1);
         return isApart
                 ? Optional.of(
-                        IntStream.of(places).mapToObj(LetterPreferences::letter).collect(Collectors.joining()))
+                        IntStream.of(indices).mapToObj(LetterPreferences::letter).collect(Collectors.joining()))
                 : Optional.empty();
     }
 
     /** Returns the letter at an index of the alphabet, wrapping around after z. */
-    private static String letter(int place) {
-        return Character.toString('a' + place % ALPHABET);
+    private static String letter(int index) {
+        return Character.toString('a' + index % ALPHABET);
     }
 
     /** Samples random letters with occasional target bigrams. */
     @Override
-    public String reply(Problem problem, Seed seed) {
+    public String completion(Problem problem, Seed seed) {
         List<String> pairs = GoldLetters.pairs(problem).stream().sorted().toList();
         int length = (int) (SHORTEST + seed.at("length").below(LONGEST - SHORTEST + 1));
         StringBuilder reply = new StringBuilder();
@@ -128,8 +128,8 @@ public record LetterPreferences(
 
     @Override
     public Preference preference(Problem problem, Seed seed) {
-        String first = reply(problem, seed.at("first"));
-        String second = reply(problem, seed.at("second"));
+        String first = completion(problem, seed.at("first"));
+        String second = completion(problem, seed.at("second"));
         double margin = GoldLetters.score(problem, first) - GoldLetters.score(problem, second);
         return Annotator.label(first, second, margin, labelNoise, seed);
     }

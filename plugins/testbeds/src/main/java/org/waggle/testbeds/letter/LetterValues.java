@@ -63,7 +63,7 @@ public record LetterValues(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
+    public Problem sample(Seed seed, Split split) {
         String prompt = question(
                 seed,
                 split,
@@ -73,7 +73,7 @@ public record LetterValues(
     }
 
     @Override
-    public String reply(Problem problem, Seed seed) {
+    public String completion(Problem problem, Seed seed) {
         return typical(seed);
     }
 

@@ -62,7 +62,7 @@ public record RunningSums(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
+    public Problem sample(Seed seed, Split split) {
         String sum = question(
                 seed,
                 split,

@@ -22,7 +22,7 @@ record SyntheticCall(String name, Map<String, JsonNode> parameters) {
     private static final String CLOSE = "</" + TAG + ">";
 
     /** Parses the tagged calls of a completion; empty if the tags are missing, unclosed or contain anything else. */
-    static Optional<List<SyntheticCall>> ofReply(String text) {
+    static Optional<List<SyntheticCall>> ofCompletion(String text) {
         StringBuilder tagged = new StringBuilder();
         int open = text.indexOf(OPEN);
         if (open < 0) {

@@ -54,7 +54,7 @@ record Tool(String name, String wording, List<Parameter> parameters) {
     }
 
     /** Samples a tool and its arguments. */
-    static Wanted drawn(Seed seed) {
+    static Wanted sample(Seed seed) {
         return ALL.get((int) seed.at("tool").below(ALL.size())).with(seed);
     }
 

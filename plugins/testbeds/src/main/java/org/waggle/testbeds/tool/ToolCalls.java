@@ -85,7 +85,7 @@ public record ToolCalls(
     }
 
     private double credit(Completion reply, List<SyntheticCall> right) {
-        double credit = SyntheticCall.ofReply(reply.text())
+        double credit = SyntheticCall.ofCompletion(reply.text())
                 .map(calls -> ToolCredit.of(calls, right))
                 .orElse(0.0);
         return partialCredit || credit == 1 ? credit : 0;
@@ -113,7 +113,7 @@ public record ToolCalls(
         if (isTagged && !answer.contains("<" + SyntheticCall.TAG + ">")) {
             return List.of();
         }
-        Optional<List<SyntheticCall>> calls = isTagged ? SyntheticCall.ofReply(answer) : SyntheticCall.of(answer);
+        Optional<List<SyntheticCall>> calls = isTagged ? SyntheticCall.ofCompletion(answer) : SyntheticCall.of(answer);
         return calls.orElseThrow(() -> RunException.input(
                 "Invalid answer: '%s' of problem %s (must have calls such as {\"name\": \"timer\", \"parameters\": {\"minutes\": 5}}, between <tool_call> and </tool_call> or alone)",
                 answer, problem.id()));

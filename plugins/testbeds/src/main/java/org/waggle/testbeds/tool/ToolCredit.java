@@ -22,10 +22,10 @@ final class ToolCredit {
     /** Returns the fraction of the maximum credit, in [0, 1]; 1 only for exactly the expected calls, in any order. */
     static double of(List<SyntheticCall> calls, List<SyntheticCall> right) {
         double earned = jaccard(names(calls), names(right));
-        double most = 1;
+        double max = 1;
         List<SyntheticCall> free = new ArrayList<>(calls);
         for (SyntheticCall wanted : right) {
-            most += 1 + wanted.parameters().size();
+            max += 1 + wanted.parameters().size();
             Optional<SyntheticCall> best = free.stream()
                     .filter(call -> call.name().equals(wanted.name()))
                     .max(Comparator.comparingDouble(call -> match(call, wanted)));
@@ -34,7 +34,7 @@ final class ToolCredit {
                 free.remove(best.get());
             }
         }
-        return earned / most;
+        return earned / max;
     }
 
     private static List<String> names(List<SyntheticCall> calls) {

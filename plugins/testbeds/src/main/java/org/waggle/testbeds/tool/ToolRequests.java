@@ -51,10 +51,10 @@ public record ToolRequests(
     }
 
     @Override
-    public Problem drawn(Seed seed, Split split) {
+    public Problem sample(Seed seed, Split split) {
         List<Wanted> wanted = new ArrayList<>();
         for (long left = seed.at("calls").below(calls); left >= 0; left--) {
-            wanted.add(question(seed.at("call").at(left), split, draw -> Optional.of(Tool.drawn(draw))));
+            wanted.add(question(seed.at("call").at(left), split, draw -> Optional.of(Tool.sample(draw))));
         }
         String request = wanted.stream().map(Wanted::words).collect(Collectors.joining(" and "));
         String answer = wanted.stream().map(Wanted::toString).collect(Collectors.joining("\n"));

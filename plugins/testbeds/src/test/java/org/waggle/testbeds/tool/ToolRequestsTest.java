@@ -17,7 +17,7 @@ class ToolRequestsTest {
     private static Set<String> calls(ToolRequests task, Split split) {
         Set<String> calls = new HashSet<>();
         for (int i = 0; i < 400; i++) {
-            SyntheticCall.ofReply(task.problem(SEED, split, i).answer())
+            SyntheticCall.ofCompletion(task.problem(SEED, split, i).answer())
                     .orElseThrow()
                     .forEach(call -> calls.add(call.json()));
         }

@@ -19,7 +19,7 @@ import org.waggle.common.spi.TrackingSession;
  * repeated after a resume gives the same values.
  */
 final class MlflowSession implements TrackingSession {
-    private static final int MOST_METRICS = 1000;
+    private static final int MAX_METRICS = 1000;
     private static final String TABLE = "samples.json";
     private static final String TABLES = "mlflow.loggedArtifacts";
     private static final String MODEL = "waggle.model";
@@ -51,7 +51,7 @@ final class MlflowSession implements TrackingSession {
                 }
             });
         }
-        server.log(run.id(), "metrics", metrics, MOST_METRICS);
+        server.log(run.id(), "metrics", metrics, MAX_METRICS);
     }
 
     private static ObjectNode metric(TrackedStep step, String key, double number) {

@@ -37,7 +37,7 @@ final class Server {
     private static final String CALLS = "/api/2.0/mlflow/";
     static final String ARTIFACTS = "/api/2.0/mlflow-artifacts/artifacts/";
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
+    private static final long MIN_BYTES_PER_SECOND = 1_000_000;
     private static final int LONGEST_REASON = 300;
 
     private final String address;
@@ -80,14 +80,14 @@ final class Server {
     }
 
     /**
-     * Logs entries to a run in batches of up to {@code mostAtOnce}, the server's limit.
+     * Logs entries to a run in batches of up to {@code maxAtOnce}, the server's limit.
      *
      * @param kind {@code metrics} or {@code params}
      */
-    void log(String run, String kind, List<ObjectNode> things, int mostAtOnce) {
-        for (int from = 0; from < things.size(); from += mostAtOnce) {
+    void log(String run, String kind, List<ObjectNode> things, int maxAtOnce) {
+        for (int from = 0; from < things.size(); from += maxAtOnce) {
             ObjectNode body = JSON.createObjectNode().put("run_id", run);
-            body.putArray(kind).addAll(things.subList(from, Math.min(from + mostAtOnce, things.size())));
+            body.putArray(kind).addAll(things.subList(from, Math.min(from + maxAtOnce, things.size())));
             post("runs/log-batch", body);
         }
     }
@@ -104,7 +104,7 @@ final class Server {
         BodyPublisher body = file.bytes() == 0
                 ? BodyPublishers.noBody()
                 : BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(file::open), file.bytes());
-        put(path, body, PATIENCE.plusSeconds(file.bytes() / LEAST_BYTES_PER_SECOND));
+        put(path, body, PATIENCE.plusSeconds(file.bytes() / MIN_BYTES_PER_SECOND));
     }
 
     private void put(String path, BodyPublisher body, Duration patience) {

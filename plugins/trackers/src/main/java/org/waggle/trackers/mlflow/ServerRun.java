@@ -24,7 +24,7 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
     /** File in the run folder that stores MLflow run ids by server URL and experiment. */
     static final String FILE = "mlflow.json";
 
-    private static final int MOST_PARAMETERS = 100;
+    private static final int MAX_PARAMETERS = 100;
     private static final int LONGEST_VALUE = 6000;
     private static final String RUN_ID = "run_id";
     private static final String EXPERIMENT_ID = "experiment_id";
@@ -138,12 +138,12 @@ record ServerRun(String id, String artifacts, Map<String, Long> newest, Map<Stri
                 .map(parameter -> Server.JSON
                         .createObjectNode()
                         .put("key", parameter.getKey())
-                        .put("value", cut(parameter.getValue())))
+                        .put("value", truncate(parameter.getValue())))
                 .toList();
-        server.log(id, "params", parameters, MOST_PARAMETERS);
+        server.log(id, "params", parameters, MAX_PARAMETERS);
     }
 
-    private static String cut(String value) {
+    private static String truncate(String value) {
         return value.substring(0, Math.min(LONGEST_VALUE, value.length()));
     }
 

@@ -73,41 +73,41 @@ final class FakeServer implements AutoCloseable {
     }
 
     private String call(String name, String body) throws IOException {
-        JsonNode said = JSON.readTree(body);
+        JsonNode value = JSON.readTree(body);
         return switch (name) {
             case "experiments/get-by-name" ->
                 experiment.isEmpty()
                         ? "{\"error_code\": \"RESOURCE_DOES_NOT_EXIST\"}"
                         : "{\"experiment\": {\"experiment_id\": \"7\"}}";
             case "experiments/create" -> {
-                experiment = said.path("name").asText();
+                experiment = value.path("name").asText();
                 yield "{\"experiment_id\": \"7\"}";
             }
             case "runs/create" -> {
                 run.put("run_id", "r1").put("lifecycle_stage", "active").put("artifact_uri", artifactUri);
-                yield update(said);
+                yield update(value);
             }
-            case "runs/update" -> update(said);
+            case "runs/update" -> update(value);
             case "runs/get" -> run.isEmpty() ? "{\"error_code\": \"RESOURCE_DOES_NOT_EXIST\"}" : whole();
             case "runs/set-tag" -> {
-                tags.put(said.path("key").asText(), said.path("value").asText());
+                tags.put(value.path("key").asText(), value.path("value").asText());
                 yield "{}";
             }
-            case "runs/log-batch" -> log(said);
+            case "runs/log-batch" -> log(value);
             default -> throw new IllegalStateException(name);
         };
     }
 
-    private String update(JsonNode said) {
-        run.setAll((ObjectNode) said);
+    private String update(JsonNode value) {
+        run.setAll((ObjectNode) value);
         return whole();
     }
 
-    private String log(JsonNode said) {
-        said.path("params")
+    private String log(JsonNode value) {
+        value.path("params")
                 .forEach(one -> parameters.put(
                         one.path("key").asText(), one.path("value").asText()));
-        said.path("metrics").forEach(one -> {
+        value.path("metrics").forEach(one -> {
             metrics.add("%s %s %s".formatted(one.path("step"), one.path("key").asText(), one.path("value")));
             newest.put(one.path("key").asText(), one.path("step").asLong());
         });
