@@ -38,7 +38,7 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-trackers</artifactId><version>${project.version}</version></dependency>
-    <!-- Never shipped; named so that shared libraries have Spark's versions here too. -->
+    <!-- Not packaged; declared so that shared libraries resolve to Spark's versions. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
   </dependencies>
@@ -47,7 +47,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
-        <!-- The class path of the launcher `waggle`: our jars, what goes along, and what Spark brings. -->
+        <!-- The class path of the `waggle` launcher: our jars, their dependencies, and Spark's. -->
         <executions>
           <execution>
             <id>class-path-ours</id>

@@ -42,7 +42,7 @@ class Bridge:
         source = self._root.executor.model.ModelSource.resolve(storage, str(folder))
         model = source.folder().model("model", self._root.common.recipe.PromptRecipe.Plain())
         with closing(model.open(self._root.executor.engine.ComputeSettings.cpu(1, 32))) as opened:
-            query = self._root.flow.denoise.Query(
+            query = self._root.flow.denoise.DenoiserInput(
                 opened.prompts().tokens(self._problem(prompt)), self._floats(latent), time, True
             )
             queries, denoiser = (

@@ -160,7 +160,8 @@ class DecontaminationIT {
 
         assertThat(trained(task)).containsExactly("clean");
         assertThatThrownBy(() -> opened(
-                        dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, "none.csv")), required))
+                        dataset(trained, new HeldOut.Share(0), new Decontamination.NGrams(0.5, 8, "none.csv")),
+                        required))
                 .hasMessageContaining("none.csv");
     }
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a user applies to a real cluster: {@code mvn verify -Pkubernetes}; {@link Kubectl} says what must be there. */
+/**
+ * Tests the shipped resources on a real cluster: {@code mvn verify -Pkubernetes}. {@link Kubectl} lists the
+ * prerequisites.
+ */
 class RunsOnKubernetes {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final Path RECIPE = Path.of("../recipes/arithmetic-grpo.yaml");
@@ -110,7 +113,7 @@ class RunsOnKubernetes {
         assertThat(placed(resource, chosen, 1)).containsExactly(true);
     }
 
-    /** The node's GPUs and what tells Spark of them are made up; that pods wait for them is the cluster's doing. */
+    /** Fakes the node's GPUs and their discovery script; the scheduling of pods onto them is real. */
     private ObjectNode onGpus(String name) throws IOException {
         String node = kubectl.run("get", "node", "-o", "jsonpath={.items[0].metadata.name}");
         String capacity = "{\"status\": {\"capacity\": {\"waggle.test/gpu\": \"1\"}}}";
@@ -126,7 +129,7 @@ class RunsOnKubernetes {
         return resource;
     }
 
-    /** Which of the executors of a run that ends well have a GPU. */
+    /** Completes a run, and returns for each executor whether it had a GPU. */
     private List<Boolean> placed(ObjectNode resource, String placement, int executors) throws IOException {
         ClusterRun run = ClusterRun.start(kubectl, folder, resource);
         awaitExecutors(run, executors);

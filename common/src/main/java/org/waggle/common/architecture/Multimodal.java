@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public record Multimodal(String modelType, List<String> classes, Architecture text, List<String> unsupported)
         implements Architecture {
 
-    /** What the names of the text model's weights start with, instead of {@code model.}. */
+    /** The prefix of the text model's weight names, which replaces {@code model.}. */
     public static final String PREFIX = "model.language_model.";
 
     private static final String TEXT_PREFIX = "model.";

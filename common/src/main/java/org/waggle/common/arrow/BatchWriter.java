@@ -135,7 +135,7 @@ final class BatchWriter<R> implements AutoCloseable {
         return this;
     }
 
-    /** Maps from names to scores. */
+    /** Writes a column of maps from name to score. */
     BatchWriter<R> scoreMaps(String name, Function<R, Map<String, Double>> value) {
         List<Map<String, Double>> maps = column(value);
         StructVector entries = addMap(name, maps, field(MapVector.VALUE_NAME, MinorType.FLOAT8.getType()));
@@ -144,7 +144,7 @@ final class BatchWriter<R> implements AutoCloseable {
         return this;
     }
 
-    /** Maps from names to lists of scores. */
+    /** Writes a column of maps from name to a list of scores. */
     BatchWriter<R> scoreListMaps(String name, Function<R, Map<String, double[]>> value) {
         List<Map<String, double[]>> maps = column(value);
         Field element = field(ListVector.DATA_VECTOR_NAME, MinorType.FLOAT8.getType());

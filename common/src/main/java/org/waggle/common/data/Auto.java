@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A key of a recipe that is decided when a run begins, where the recipe leaves it out or says {@code auto}. One that
- * also has a {@link Default} is decided only where it is set to {@code auto}.
+ * Marks a recipe key that is resolved at the start of a run if it is omitted or {@code auto}. A key that also has a
+ * {@link Default} is resolved only if it is set to {@code auto}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)

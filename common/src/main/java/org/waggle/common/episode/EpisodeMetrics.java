@@ -60,7 +60,7 @@ public final class EpisodeMetrics {
             "(?:Command '.*' )?timed out",
             "[\\w/]*sh: .*not found"));
 
-    /** It may follow a command's whole output. */
+    /** Matches an exit code, which may come after all of a command's output. */
     private static final Pattern EXIT_CODE =
             Pattern.compile("(?i)(?:return|exit)[_ ]?(?:code|status)[\"']?[:= ]{1,3}-?[1-9]");
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Recognizes that a native library was unpacked into a folder that is mounted {@code noexec}. */
 public final class NoExec {
-    /** What to do if that is the JVM's temporary folder. */
+    /** The remedy if the JVM's temporary folder is mounted noexec. */
     public static final String TEMPORARY_REMEDY = remedy("java.io.tmpdir");
 
     /** The message of glibc's loader. Libraries and Spark wrap it in many types, or keep only its text. */

@@ -2,7 +2,7 @@ package org.waggle.common.recipe;
 
 /** What an encoder reward model, such as BERT, reads of a prompt and its completion. */
 public enum EncoderInput {
-    /** What Waggle trained it on; for any other model, the pair. */
+    /** The format that Waggle trained the model with; for other models, the text pair. */
     AUTO,
     /** The tokenizer's text pair, with token type ids. If one text is empty, the other alone. */
     PAIR,

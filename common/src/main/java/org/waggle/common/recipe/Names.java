@@ -10,12 +10,12 @@ import org.waggle.common.data.Records;
 public final class Names {
     private Names() {}
 
-    /** {@code divideByStd} and {@code DIVIDE_BY_STD} as {@code divide-by-std}. */
+    /** Converts {@code divideByStd} or {@code DIVIDE_BY_STD} to {@code divide-by-std}. */
     public static String kebab(String javaName) {
         return Records.kebab(javaName);
     }
 
-    /** The constant of an enum as a recipe writes it. */
+    /** Returns an enum constant's spelling in recipes. */
     public static String of(Enum<?> constant) {
         return kebab(constant.name());
     }

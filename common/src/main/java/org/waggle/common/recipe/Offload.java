@@ -1,6 +1,6 @@
 package org.waggle.common.recipe;
 
-/** What training keeps in host memory instead of on the GPU. It changes no gradient's bits. */
+/** What training keeps in host memory instead of on the GPU. Gradients stay bitwise identical. */
 public enum Offload {
     /** The least that fits the GPU. The driver replaces it whenever a run starts or resumes. */
     AUTO,
@@ -8,7 +8,9 @@ public enum Offload {
     NONE,
     /** The layer inputs that gradient checkpointing saves. */
     ACTIVATIONS,
-    /** Those, and the linear layers of an adapter's base model, which are uploaded one layer at a time. */
+    /**
+     * The saved layer inputs, and the linear layers of an adapter's base model, which are uploaded one layer at a time.
+     */
     BASE;
 
     /** Returns whether the saved layer inputs are in host memory. */

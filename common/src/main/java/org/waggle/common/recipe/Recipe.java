@@ -195,7 +195,7 @@ public record Recipe(
         return withTaskAndNodes(other, changed);
     }
 
-    /** The recipe as a phase sees it: with its own task and rewards, if it has any. */
+    /** Returns a copy with the phase's own task and rewards, if it has any. */
     public Recipe of(PhaseRecipe phase) {
         Recipe judged = phase.rewards().isEmpty() ? this : withRewards(phase.rewards());
         return phase.hasOwnTask() ? judged.withTask(phase.task()) : judged;
@@ -352,7 +352,7 @@ public record Recipe(
         return new NodeRecipe(trainedLast(), seed, task, rewards, optimizers, List.of(), List.of());
     }
 
-    /** The same recipe with another seed and another model in place of the one that the last phase trains. */
+    /** Returns a copy that replaces the seed and the model that the last phase trains. */
     public Recipe withSeedAndModel(long otherSeed, ModelRecipe model) {
         Map<String, ModelRecipe> others = new TreeMap<>(models);
         others.put(trainedLast(), model);

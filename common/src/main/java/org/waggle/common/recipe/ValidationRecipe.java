@@ -40,7 +40,7 @@ public record ValidationRecipe(
         NEVER
     }
 
-    /** What has equal weight in a metric other than the loss. */
+    /** Whether metrics other than the loss are averaged over examples or over batches. */
     public enum Average {
         EXAMPLES,
         BATCHES

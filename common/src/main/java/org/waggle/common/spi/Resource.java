@@ -19,7 +19,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Resource {
-    /** What the key names. */
+    /** The kind of resource that the key names. */
     Kind value();
 
     /** Another string key of the record, such as {@code server}. If that is not empty, this key names nothing. */

@@ -32,11 +32,11 @@ public interface TableReader extends Component {
      *
      * @param id unique to this copy, for use as a cache key
      * @param name the parts of its name in SQL; a file's table is named after the file
-     * @param files URIs of what its format says, at least one
+     * @param files URIs of its files, at least one
      */
     record Snapshot(String id, List<String> name, List<String> files, SerializableStorage storage, Format format)
             implements Serializable {
-        /** What the files of a snapshot are. */
+        /** The file format of a snapshot. */
         public enum Format {
             /** The parts of one table. */
             PARQUET,
@@ -83,7 +83,7 @@ public interface TableReader extends Component {
         }
 
         /**
-         * What was found about the references.
+         * The result of checking the reference queries.
          *
          * @param failures describes the required ones that fail, if any
          * @param warnings a sentence for each kind of reference that spoils training

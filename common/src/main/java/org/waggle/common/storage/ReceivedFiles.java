@@ -55,7 +55,7 @@ public final class ReceivedFiles {
 
         /**
          * Returns where to read an absolute path of the driver. Prefers the original if this machine has it, since
-         * files that were not sent may lie beside it.
+         * files that were not sent may be next to it.
          */
         public Path locate(Path original) {
             Path copy = Path.of(root.toString(), original.toString());

@@ -36,7 +36,8 @@ record BatchValidator(SwarmRules rules, Trust trust, Map<String, List<Task>> tas
      *
      * @param refusal why it was rejected; null if it is valid
      */
-    record CheckedGroup(String id, SharedGroup group, @Nullable RejectedException refusal) {}
+    record CheckedGroup(
+            String id, SharedGroup group, @Nullable RejectedException refusal) {}
 
     /**
      * Decodes and validates a signed file.

@@ -51,7 +51,8 @@ public final class PeerFolder implements AutoCloseable {
         this.rules = rules;
         this.member = member;
         this.clock = clock;
-        this.validator = new BatchValidator(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
+        this.validator =
+                new BatchValidator(rules, Trust.of(rules.trust(), storage).and(member.peer()), tasks);
         this.files =
                 new SwarmFiles(storage, new Path(new Path(storage.qualified(rules.path()), rules.swarm()), LAYOUT));
         this.publisher = new Publisher(storage, files.root(), rules, member);
@@ -148,7 +149,8 @@ public final class PeerFolder implements AutoCloseable {
             DrawResult[] drawn = {DrawResult.NONE};
             reachable("fetch", () -> {
                 Walk walk = walk(round, seed, wanted);
-                DrawResult result = new OfferReader(files, validator, history, clock.millis()).readValid(walk.offers(), wanted);
+                DrawResult result =
+                        new OfferReader(files, validator, history, clock.millis()).readValid(walk.offers(), wanted);
                 drawn[0] = new DrawResult(
                         result.groups(), result.refused(), result.cost().plus(walk.cost()));
             });

@@ -56,7 +56,8 @@ final class Reputations {
         if (reputations.size() > MAX_PEERS) {
             reputations.keySet().stream()
                     .filter(peer -> !peer.equals(newest))
-                    .min(Comparator.comparingInt((String peer) -> reputation(peer).mutedUntil())
+                    .min(Comparator.comparingInt(
+                                    (String peer) -> reputation(peer).mutedUntil())
                             .thenComparing(Comparator.naturalOrder()))
                     .ifPresent(reputations::remove);
         }

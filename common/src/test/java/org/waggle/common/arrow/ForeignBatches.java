@@ -27,18 +27,18 @@ import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.util.ByteArrayReadableSeekableByteChannel;
 
-/** Batches as somebody would send them who means harm. */
+/** Malformed Arrow batches, as a malicious peer might send them. */
 public final class ForeignBatches {
     private static final int FRAME_BYTES = 8;
 
     private ForeignBatches() {}
 
-    /** Columns of another kind. */
+    /** Returns a batch with the wrong schema. */
     public static byte[] scoredGroups() {
         return ScoredGroupCodec.encode(ArrowExamples.scored()).ipc();
     }
 
-    /** The same stream, whose longest buffer claims to be longer. */
+    /** Returns a copy whose longest buffer declares a false length. */
     public static byte[] longerColumn(byte[] stream, long claimed) {
         RecordBatch batch = batch(stream);
         int longest = 0;
@@ -53,7 +53,7 @@ public final class ForeignBatches {
         return changed;
     }
 
-    /** The same stream, which claims to have more rows. */
+    /** Returns a copy that declares a false row count. */
     public static byte[] moreRows(byte[] stream, long claimed) {
         try (BufferAllocator allocator = Allocators.child("hostile");
                 ArrowStreamReader reader =
@@ -69,7 +69,7 @@ public final class ForeignBatches {
         }
     }
 
-    /** The same stream, whose last list of a column claims to end later, as do the columns of its elements. */
+    /** Returns a copy in which a column's last list, and its child columns, declare a false length. */
     public static byte[] longerList(byte[] stream, String column, int claimed) {
         try (BufferAllocator allocator = Allocators.child("hostile");
                 ArrowStreamReader reader =
@@ -101,12 +101,12 @@ public final class ForeignBatches {
         }
     }
 
-    /** A field and all below it, as their nodes follow each other. */
+    /** Returns a field and its descendants in the order of their Arrow nodes. */
     private static Stream<Field> withChildren(Field field) {
         return Stream.concat(Stream.of(field), field.getChildren().stream().flatMap(ForeignBatches::withChildren));
     }
 
-    /** The same stream, which claims to be compressed. */
+    /** Returns a copy that declares compression. */
     public static byte[] compressed(byte[] stream) {
         try (BufferAllocator allocator = Allocators.child("hostile");
                 ArrowStreamReader reader =

@@ -17,7 +17,7 @@ import org.waggle.common.spi.Draw;
 import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 
-/** A place and a time at which jobs meet; time passes when a test says so. */
+/** A shared swarm folder with a clock that the test controls. */
 final class Meeting {
     static final PeerLimits LIMITS = new PeerLimits(64 * 1024, 16, 8, 1024, 60, 1 << 20);
     static final MuteRecipe MUTE = new MuteRecipe(4, 0, 10);
@@ -39,12 +39,12 @@ final class Meeting {
         this.root = scheme + "://" + local.resolve("meeting");
     }
 
-    /** In a folder of which something can be forbidden. */
+    /** Creates one on a file system that can deny access. */
     static Meeting guarded(Path local) {
         return new Meeting(local, GuardedFileSystem.configuration(), GuardedFileSystem.SCHEME);
     }
 
-    /** All that are examined. */
+    /** Selects every examined group. */
     record First() implements Draw {
         @Override
         public List<GroupSummary> taken(List<GroupSummary> examined, int external) {
@@ -93,7 +93,7 @@ final class Meeting {
         return member(job, job, "policy");
     }
 
-    /** A node of a job, which may sign with another's key. */
+    /** Returns a job's node, which may sign with another job's key. */
     Member member(String signer, String job, String node) {
         return new Member(identity(signer), node, job, "tiny", TASK, "exact-match");
     }
@@ -110,7 +110,7 @@ final class Meeting {
         return join(job, meet, 0);
     }
 
-    /** Goes on after a round that needn't be made again. */
+    /** Rejoins the swarm after a completed round. */
     PeerFolder join(String job, SwarmRules meet, int finished) {
         return PeerFolder.open(storage, meet, member(job), tasks(), exchange(job), clock())
                 .after(finished);
@@ -124,7 +124,7 @@ final class Meeting {
         return new BatchValidator(meet(), new Trust(true, java.util.Set.of()), tasks());
     }
 
-    /** Groups of a round about sums from {@code first} + 1000 on. */
+    /** Returns a round's groups of addition problems, starting at {@code first} + 1000. */
     static List<SharedGroup> groups(int round, int first, int count) {
         List<SharedGroup> groups = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -133,7 +133,6 @@ final class Meeting {
         return groups;
     }
 
-    /** The groups of a draw. */
     static List<SharedGroup> groups(DrawResult drawn) {
         return drawn.groups().stream().map(DrawResult.Taken::group).toList();
     }
@@ -171,7 +170,7 @@ final class Meeting {
                         .toList());
     }
 
-    /** Puts a file where its name belongs. */
+    /** Writes a file to the path that its name determines. */
     void put(OfferName name, byte[] bytes) {
         org.apache.hadoop.fs.Path file = name.path(swarm());
         storage.makeFolder(file.getParent());

@@ -128,7 +128,8 @@ public record ReduceBench(RunContext context, OptimizerRecipe optimizer) {
                 .map(shard -> new Tuple2<>(
                         shard,
                         transfer.leave(
-                                shard, part(lane, values.slice((int) layout.from(shard), layout.length(shard)), transport))))
+                                shard,
+                                part(lane, values.slice((int) layout.from(shard), layout.length(shard)), transport))))
                 .iterator();
     }
 

@@ -17,7 +17,7 @@ public record Chart(String title, String x, String y, List<ChartSeries> series, 
 
     /** The range of the vertical axis. */
     public enum Range {
-        /** The values, and 0 if it is near. */
+        /** The range of the values, extended to 0 if that is close. */
         VALUES,
         /** From 0 to 1. */
         SHARE

@@ -35,7 +35,7 @@ record Curve(Frame frame, ChartSeries series, String colour) {
         return path.toString();
     }
 
-    /** One closed outline for each stretch without a gap. */
+    /** Returns an SVG path with one closed outline per gap-free segment. */
     private String band() {
         StringBuilder path = new StringBuilder();
         List<Integer> stretch = new ArrayList<>();

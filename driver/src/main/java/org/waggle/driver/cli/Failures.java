@@ -78,7 +78,9 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
             }
             root = cause;
         }
-        return FullDisk.explain(failure).or(() -> ClusterFailures.explain(failure)).orElse(internal(failure, root));
+        return FullDisk.explain(failure)
+                .or(() -> ClusterFailures.explain(failure))
+                .orElse(internal(failure, root));
     }
 
     private static RunException internal(Throwable failure, Throwable root) {

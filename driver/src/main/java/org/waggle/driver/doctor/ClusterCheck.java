@@ -65,13 +65,14 @@ interface ClusterCheck {
 
     private static List<Finding> spark(Cluster cluster) {
         String wanted = cluster.driver().versions().spark();
-        return cluster.everywhere((location, machine) -> machine.versions().spark().equals(wanted)
-                ? ok("spark", location, machine.versions().spark())
-                : failed(
-                        "spark",
-                        location,
-                        machine.versions().spark(),
-                        "use one Spark version everywhere; the driver has " + wanted));
+        return cluster.everywhere(
+                (location, machine) -> machine.versions().spark().equals(wanted)
+                        ? ok("spark", location, machine.versions().spark())
+                        : failed(
+                                "spark",
+                                location,
+                                machine.versions().spark(),
+                                "use one Spark version everywhere; the driver has " + wanted));
     }
 
     private static List<Finding> arrow(Cluster cluster) {
@@ -79,7 +80,10 @@ interface ClusterCheck {
         return cluster.everywhere((location, machine) -> machine.arrow().equals(wanted)
                 ? ok("arrow", location, machine.arrow())
                 : failed(
-                        "arrow", location, machine.arrow(), "use Spark's own Arrow everywhere; the driver has " + wanted));
+                        "arrow",
+                        location,
+                        machine.arrow(),
+                        "use Spark's own Arrow everywhere; the driver has " + wanted));
     }
 
     private static List<Finding> libtorch(Cluster cluster) {
@@ -129,8 +133,8 @@ interface ClusterCheck {
     }
 
     private static List<Finding> folder(Cluster cluster) {
-        List<Finding> trips =
-                cluster.everywhere((location, machine) -> machine.folderFailure().isEmpty()
+        List<Finding> trips = cluster.everywhere(
+                (location, machine) -> machine.folderFailure().isEmpty()
                         ? ok("folder", location, "reads and writes")
                         : failed(
                                 "folder",

@@ -56,8 +56,8 @@ final class DeviceTests {
         Stream<Finding> tested =
                 answers.stream().flatMap(answer -> answer.value().stream().map(each -> each.at(answer.displayName())));
         Stream<Finding> missing = places.stream()
-                .filter(location ->
-                        answers.stream().noneMatch(answer -> answer.displayName().equals(location)))
+                .filter(location -> answers.stream()
+                        .noneMatch(answer -> answer.displayName().equals(location)))
                 .map(location -> Finding.failed(SUBJECT, location, "stopped responding", "see the executor's log"));
         return Stream.concat(tested, missing).toList();
     }

@@ -56,7 +56,8 @@ public final class Doctor {
         return probes;
     }
 
-    private static Cluster inspectCluster(JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
+    private static Cluster inspectCluster(
+            JavaSparkContext spark, Storage storage, Round round, Optional<RunMemory> need) {
         // The first query loads libraries. The second is fast, so it bounds the clock skew tightly.
         EveryExecutor.runOnEach(spark, () -> Machine.here(round));
         long from = System.currentTimeMillis();

@@ -24,7 +24,7 @@ record RecipeRequirements(JavaSparkContext spark, Record recipe) {
     private static final String PYTHON = "python";
 
     /**
-     * Sends and checks the declared files as a run does, but goes on after a failure. Call it before the probes run.
+     * Sends and checks the declared files as a run does, but continues after a failure. Call it before the probes run.
      */
     List<Finding> files() {
         List<Finding> failures = new ArrayList<>();

@@ -71,8 +71,8 @@ public record JsonLine(String place, int number, ObjectNode fields) {
             number++;
             if (!line.isBlank()) {
                 String location = before + number;
-                consumer.accept(
-                        new JsonLine(location, number, parse(location, isUtf16 ? line : decoded(location, number, line))));
+                consumer.accept(new JsonLine(
+                        location, number, parse(location, isUtf16 ? line : decoded(location, number, line))));
             }
         }
     }

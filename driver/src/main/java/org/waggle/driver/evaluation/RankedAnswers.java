@@ -65,9 +65,7 @@ public record RankedAnswers(
         SortedMap<String, Double> metrics =
                 ofRight.length == 0 || ofWrong.length == 0 ? new TreeMap<>() : new Ranking(ofRight, ofWrong).metrics();
         threshold.ifPresent(min -> {
-            long agreed = DoubleStream.of(ofRight)
-                            .filter(score -> score >= min)
-                            .count()
+            long agreed = DoubleStream.of(ofRight).filter(score -> score >= min).count()
                     + DoubleStream.of(ofWrong).filter(score -> score < min).count();
             metrics.put("agreement", (double) agreed / scores.length);
             metrics.put("always_wrong", (double) ofWrong.length / scores.length);

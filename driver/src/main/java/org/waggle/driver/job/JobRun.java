@@ -112,7 +112,8 @@ public final class JobRun {
         List<MetricsLine> lines = Reports.lines(storage, folder);
         Reports.write(storage, folder, lines);
         console.say("evaluations  " + Storage.shown(folder.evaluations()));
-        console.say("state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
+        console.say(
+                "state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
         return lines;
     }
 

@@ -1,6 +1,6 @@
 package org.waggle.driver.memory;
 
-/** What a run computes on. */
+/** The device that a run computes on. */
 enum Device {
     CPU,
     GPU,

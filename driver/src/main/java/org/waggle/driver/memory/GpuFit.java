@@ -39,8 +39,7 @@ public record GpuFit(long bytes, int lanes) {
                 .sorted(Comparator.comparing(each -> each.engine().offload() == Offload.BASE))
                 .toList());
         double min = excess(training);
-        return training.withEngine(
-                        "slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= min))
+        return training.withEngine("slots", slots.largest(count -> excess(training.withEngine("slots", count)) <= min))
                 .withEngine("offload", run.engine().offload())
                 .engine();
     }

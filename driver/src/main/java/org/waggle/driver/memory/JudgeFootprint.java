@@ -39,7 +39,7 @@ record JudgeFootprint(JudgeModel judge, BaseModel base, int scoredTokens, List<J
         return base.spec();
     }
 
-    /** Its weights stay loaded. A lane calls it after it has generated. */
+    /** Returns the model's memory use. Its weights stay loaded, and a lane calls it after generation. */
     List<MemoryPart> parts(Device device) {
         WeightMemory weights = weights(device);
         List<MemoryPart> parts = new ArrayList<>(weights.forInference());

@@ -55,7 +55,7 @@ public record MemoryReport(PlacedRun run) {
         return lines;
     }
 
-    /** Returns what a run says before its first step; nothing on CPUs with enough memory. */
+    /** Returns the lines to print before the first step; nothing on CPUs with enough memory. */
     public List<String> atStart() {
         MemoryCheck check = new MemoryCheck(run);
         return Stream.concat(

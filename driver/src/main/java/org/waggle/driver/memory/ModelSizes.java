@@ -15,10 +15,10 @@ import org.waggle.executor.engine.ParameterLayout.Parameter;
 import org.waggle.executor.policy.ModelSpec;
 
 /**
- * What the plan needs of a model's layout. It is counted once, because fitting a run tries many settings.
+ * A model's parameter counts for the memory plan. They are computed once, because fitting a run tries many settings.
  *
- * @param values of all weights but an adapter's
- * @param trained values of the adapter, or all
+ * @param values number of parameters, excluding any adapter
+ * @param trained number of trained parameters: the adapter's, or all
  */
 record ModelSizes(long values, long trained, Matrices linear, Matrices quantized, Map<Precision, GpuMemory> gpu) {
     private static final Pattern AFTER_LAYER = Pattern.compile("(?<=\\d)\\..*");

@@ -35,7 +35,8 @@ public final class PlacedRun {
 
     /** Places a run by Spark's settings, without executors. The host memory is that of this process. */
     public static PlacedRun fromSettings(RunMemory run, SparkConf conf) {
-        return new PlacedRun(run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
+        return new PlacedRun(
+                run, conf, ConfiguredCluster.of(conf).executors(), Hardware.here(GpuSize.fromSettings(conf)));
     }
 
     /** Places a run on a session's executors, one of which stands for all. */

@@ -41,8 +41,7 @@ enum Remedy {
         return switch (this) {
             case LORA -> run.withTrained(Remedy::adapted);
             case NF4 ->
-                run.withTrained(
-                        model -> model.adapter() instanceof Lora ? QuantizedModels.maxQuantized(model) : model);
+                run.withTrained(model -> model.adapter() instanceof Lora ? QuantizedModels.maxQuantized(model) : model);
             case BFLOAT16 -> run.withEngine("precision", Precision.BFLOAT16);
             case CHECKPOINTING -> run.withEngine("gradient-checkpointing", true);
             case OFFLOAD -> run.withEngine("offload", Offload.AUTO);

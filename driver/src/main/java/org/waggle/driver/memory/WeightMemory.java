@@ -46,7 +46,7 @@ record WeightMemory(BaseModel base, Precision precision, Offload offload, Device
         return new MemoryPart(When.ALWAYS, Owner.PROCESS, what, version.bytes(), version.type() + remark).on(device);
     }
 
-    /** What each version of a trained model holds of its own. */
+    /** The memory of one version of a trained model that is not shared with other versions. */
     record Version(String name, double bytes, String type) {}
 
     Version allWeights() {

@@ -94,7 +94,9 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     private List<Problem> problems(Use use) {
         return task(use.split())
                 .callEach(
-                        LongStream.range(0, Math.min(use.most(), MAX_PROBLEMS)).boxed().toList(),
+                        LongStream.range(0, Math.min(use.most(), MAX_PROBLEMS))
+                                .boxed()
+                                .toList(),
                         index -> "%s problem %d".formatted(use.split() == Split.TRAIN ? "training" : "held-out", index),
                         (it, index) -> it.problem(seed(), use.split(), index));
     }

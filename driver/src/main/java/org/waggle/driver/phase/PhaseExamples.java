@@ -200,7 +200,8 @@ public record PhaseExamples(
     }
 
     private Problem problem(long index) {
-        Problem problem = task.callWithoutTimeout("training problem " + index, it -> it.problem(seed, Split.TRAIN, index));
+        Problem problem =
+                task.callWithoutTimeout("training problem " + index, it -> it.problem(seed, Split.TRAIN, index));
         if (environment == null) {
             return problem;
         }

@@ -6,7 +6,7 @@ import org.apache.spark.SparkConf;
 import org.waggle.common.recipe.RolloutsRecipe;
 import org.waggle.driver.stage.RunContext;
 
-/** What a phase cannot do with rollouts from inference servers. */
+/** Finds the settings of a phase that do not work with rollouts from inference servers. */
 public record ServerLimits(Reinforcement phase, RolloutsRecipe rollouts) {
     /** Returns one sentence for each setting of the phase that the servers, or their staleness, rule out. */
     List<String> contradictions() {

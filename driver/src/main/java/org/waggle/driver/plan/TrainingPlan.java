@@ -166,7 +166,8 @@ public record TrainingPlan(int nodes, Map<GroupId, List<Assignment>> places, Lis
         private void assign(GroupId id, int epoch, int mini, int lane) {
             int update = epoch * layout.miniBatches() + mini;
             for (Pick pick : picks(id)) {
-                places.computeIfAbsent(id, key -> new ArrayList<>()).add(new Assignment(pick, update, epoch, mini, lane));
+                places.computeIfAbsent(id, key -> new ArrayList<>())
+                        .add(new Assignment(pick, update, epoch, mini, lane));
                 long[] sum = sums[update * layout.nodes() + id.node()];
                 sum[0]++;
                 sum[1] += pick.samples().length;

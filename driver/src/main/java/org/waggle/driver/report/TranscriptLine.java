@@ -25,7 +25,7 @@ import org.waggle.common.storage.Json;
 public record TranscriptLine(Kind kind, String label, String text) {
     private static final MathContext DIGITS = new MathContext(4);
 
-    /** What the report styles differently. */
+    /** The kinds of lines, each with its own style in the report. */
     public enum Kind {
         /** A tool's schema. */
         SCHEMA,

@@ -173,7 +173,8 @@ public final class RunResolutionContext implements ResolutionContext {
         // Cached, because it reads every row. An unknown format is reported with its line when the recipe is read.
         return dataFormat(format)
                 .map(known -> columns.computeIfAbsent(
-                        known + " " + path + models, key -> schemaInference(path).columns(known)))
+                        known + " " + path + models,
+                        key -> schemaInference(path).columns(known)))
                 .orElse(Map.of());
     }
 

@@ -249,7 +249,9 @@ final class RunJournal implements Journal {
             write(line());
             earlyStop.ifPresent(display::say);
             checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
-            unsaved = checkpoint.isPresent() ? null : new Unsaved(step, withoutExpiringReference(step, policies), states, best);
+            unsaved = checkpoint.isPresent()
+                    ? null
+                    : new Unsaved(step, withoutExpiringReference(step, policies), states, best);
             written = true;
         }
 

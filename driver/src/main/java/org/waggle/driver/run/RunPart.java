@@ -67,7 +67,8 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
             if (own.phases().get(0).judgesItself(own) && goingOn.trained() instanceof Pretrained start) {
                 folders.put(model, start.path());
             }
-            RunPart part = new RunPart(withJudges(goingOn, folders, usesTopLevelRewards(own)), from, to, Map.copyOf(folders));
+            RunPart part =
+                    new RunPart(withJudges(goingOn, folders, usesTopLevelRewards(own)), from, to, Map.copyOf(folders));
             // Validate each phase's own rewards now, rather than when the phase starts.
             own.phases().stream()
                     .filter(phase -> !phase.rewards().isEmpty())

@@ -91,7 +91,8 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
     }
 
     private void printPlacement(Session session) {
-        String message = Placement.on(spark.getConf(), session.context().recipe()).describe();
+        String message =
+                Placement.on(spark.getConf(), session.context().recipe()).describe();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
             console.say(message);
         }

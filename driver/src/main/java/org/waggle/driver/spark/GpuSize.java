@@ -13,7 +13,7 @@ public final class GpuSize {
     /** The setting that states it, for a driver that cannot see the GPU or a run that may use only part of it. */
     public static final String SETTING = "spark.waggle.gpuMemory";
 
-    /** What an 80 GB A100 or H100 reports. */
+    /** The memory in bytes that an 80 GB A100 or H100 reports. */
     private static final long ASSUMED = 79L << 30;
 
     private static final Pattern SIZE = Pattern.compile("(?i)[1-9]\\d{0,6}[mg]b?");

@@ -186,7 +186,8 @@ public final class GradientStage {
         }
 
         private GradientShard part(int lane, int shard, GradientAccumulator gradient, WeightedSums sums) {
-            GradientValues values = stateStorage.gradient(gradient, layout.from(shard), layout.from(shard) + layout.length(shard));
+            GradientValues values =
+                    stateStorage.gradient(gradient, layout.from(shard), layout.from(shard) + layout.length(shard));
             return new GradientShard(lane, values, transport, layout.isFirst(shard) ? sums : new WeightedSums());
         }
 

@@ -97,7 +97,9 @@ public final class PreviewStage {
                 own.map(SamplingSettings::stop).orElse(List.of())));
     }
 
-    /** The same at every step, so that the episodes before and after training have the same openings. */
+    /**
+     * Returns the same requests at every step, so that the episodes before and after training have the same openings.
+     */
     private List<RolloutRequest> requests(SamplingSettings settings) {
         return IntStream.range(
                         0, (int) Math.min(prompts(), context.recipe().task().size(Split.HELD_OUT)))

@@ -36,8 +36,9 @@ public final class UpdateStage {
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
         context.stop().commit();
         StateStorage stateStorage = context.holding();
-        FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step = (reduced, state) ->
-                List.of(update.apply(state.next(), stateStorage, reduced.next())).iterator();
+        FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step =
+                (reduced, state) -> List.of(update.apply(state.next(), stateStorage, reduced.next()))
+                        .iterator();
         Policies next = replace(policies, gradient.shards().zipPartitions(policies.optimizer(), step));
         gradient.spent();
         return next;
@@ -129,7 +130,7 @@ public final class UpdateStage {
         return new Policies(version, momentUpdates, weights, state, java.util.Optional.empty());
     }
 
-    /** Frees a version that nobody needs any more. */
+    /** Unpersists a version of the training state that is no longer needed. */
     public void release(Policies old) {
         old.weights().unpersist(true);
         old.optimizer().unpersist(true);

@@ -9,8 +9,8 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.waggle.common.data.Group;
 
 /**
- * The outputs of completions that are not text, one row each. It lies beside the table of samples, is partitioned in
- * the same way, and joins it on {@code group_id} and {@code sample}.
+ * The outputs of completions that are not text, one row each. It is stored next to the table of samples, is partitioned
+ * in the same way, and joins it on {@code group_id} and {@code sample}.
  *
  * @param rollouts the table of samples
  */

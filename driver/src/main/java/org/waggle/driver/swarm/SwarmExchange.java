@@ -44,7 +44,8 @@ final class SwarmExchange implements Exchange {
     public List<Draw.Shares> shares(Reinforcement phase) {
         Draw.Shares explicit = new Draw.Shares(phase.problems(), sharing.external());
         return context.names().stream()
-                .map(name -> draw(phase).callWithoutTimeout(name, draw -> draw.shares(explicit, history.rounds(phase, name))))
+                .map(name -> draw(phase)
+                        .callWithoutTimeout(name, draw -> draw.shares(explicit, history.rounds(phase, name))))
                 .toList();
     }
 

@@ -2,7 +2,7 @@ package org.waggle.driver.table;
 
 import org.slf4j.LoggerFactory;
 
-/** Batch inference has no screen, so its hints go to the driver's log. */
+/** Batch inference has no console, so its hints go to the driver's log. */
 public final class InferenceHints {
     private InferenceHints() {}
 

@@ -70,7 +70,7 @@ final class RowsWithColumns implements Iterator<Row> {
     /**
      * The values of the new columns.
      *
-     * @param value the new column's; null if there is none
+     * @param value the value of the output column; null if there is none
      * @param reason why there is none; null if there is one
      * @param episode the transcript as JSON; only work with an environment has this column
      */

@@ -43,7 +43,7 @@ public final class RunTables {
         this.folder = runs.open(run);
     }
 
-    /** Whether a run is a folder or lies below it. */
+    /** Returns whether a run's path equals a folder or is inside it. */
     public static boolean isInside(SparkSession spark, String run, String folder) {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());
         return (storage.qualified(run) + "/").startsWith(storage.qualified(folder) + "/");

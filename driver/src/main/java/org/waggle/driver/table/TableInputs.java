@@ -26,10 +26,10 @@ import org.waggle.executor.prompt.ChatTemplate;
 import org.waggle.executor.task.RowTask;
 
 /**
- * What a model reads of a table.
+ * The input columns of a table.
  *
  * @param roles the column of each role
- * @param others columns that are read besides
+ * @param others additional columns to read
  */
 record TableInputs(TableColumns table, InferenceModel model, Map<String, String> roles, List<String> others) {
     /**

@@ -208,7 +208,8 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         requireVariety(settings, draws);
         TableColumns columns = TableColumns.of(table);
         TableInputs inputs = TableInputs.of(columns, model, input);
-        RequiredColumns required = RequiredColumns.NONE.with(runner.environment().component());
+        RequiredColumns required =
+                RequiredColumns.NONE.with(runner.environment().component());
         Requests requests = requests(table, inputs, draws, required, isRandom(settings));
         StructType result = columns.withOutput(output, DataTypes.StringType)
                 .with(output + EPISODE, DataTypes.StringType)

@@ -6,7 +6,7 @@ import org.waggle.executor.task.DataFormat;
 import org.waggle.executor.task.Dataset;
 import org.waggle.executor.task.HeldOut;
 
-/** Datasets as tests want them. */
+/** Builds dataset settings for tests. */
 public final class Settings {
     private Settings() {}
 

@@ -41,7 +41,8 @@ class TrainingPlanTest {
         GroupSummary first = group(0, sample(0, 5, 5));
         GroupSummary second = group(1, sample(0, 3, 3));
         List<Pick> picks = List.of(Pick.of(first.id(), 0), Pick.of(second.id(), 0));
-        TrainingPlan plan = TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, 1, 2, 8), SEED);
+        TrainingPlan plan =
+                TrainingPlan.of(picks, List.of(first, second), new TrainingPlan.BatchLayout(1, 2, 1, 2, 8), SEED);
         TrainingPlan counted = plan.withTokens(new long[] {0, 2});
         assertThat(counted.hasWork(0)).isFalse();
         assertThat(counted.totals(1)).containsExactly(new BatchTotals(1, 1, 2, 8));

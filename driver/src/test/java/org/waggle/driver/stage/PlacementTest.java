@@ -20,7 +20,8 @@ class PlacementTest {
 
     @Test
     void aClusterWithoutGpusIsPlain() {
-        assertThat(auto().describe()).isEqualTo("placement plain: every stage on every executor (executors have no GPUs)");
+        assertThat(auto().describe())
+                .isEqualTo("placement plain: every stage on every executor (executors have no GPUs)");
     }
 
     @Test

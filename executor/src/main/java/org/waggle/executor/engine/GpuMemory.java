@@ -26,7 +26,7 @@ public final class GpuMemory {
     private final DecodingMemory cache;
 
     /**
-     * What the tuned and the general path differ in.
+     * The layers' memory use, which differs between the tuned and the general path.
      *
      * @param count number of layers
      * @param saved bytes per token that all layers save without gradient checkpointing

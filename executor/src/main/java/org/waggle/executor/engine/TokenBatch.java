@@ -161,7 +161,7 @@ public final class TokenBatch {
         return Padding.pairs(predictors, targets);
     }
 
-    /** Packs families: the roots of all of them, then their branches. */
+    /** Packs all shared prompts first, then the completions that branch from them. */
     private static final class Packer {
         private final List<Family> families;
         private final PackedTokens packed = new PackedTokens();

@@ -15,8 +15,8 @@ import org.waggle.executor.python.PythonProcess;
 import org.waggle.executor.python.WorkerMessages;
 
 /**
- * Sends an environment's requests to one worker. A call that hangs is abandoned while the others go on. If the worker
- * dies or freezes, any call may be the cause, so each is repeated alone.
+ * Sends an environment's requests to one worker. A call that hangs is abandoned while the others continue. If the
+ * worker dies or freezes, any call may be the cause, so each is repeated alone.
  *
  * @param start starts the worker's process, again after it has been lost
  * @param isFirst whether it is the first worker of its {@link WorkerPool}

@@ -206,7 +206,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         }
     }
 
-    /** What a call changes in its module, such as a cache, depends on the calls before it. */
+    /** Hashes a response without its changes to module state, such as caches, which depend on earlier calls. */
     private static int hash(JsonNode response) {
         ObjectNode copy = response.deepCopy();
         return copy.without(ToolNotes.DIFFERENCES).toString().hashCode();

@@ -7,7 +7,7 @@ import org.waggle.executor.python.PythonCalls;
 import org.waggle.executor.python.WorkerMessages;
 
 /**
- * What one more worker process takes, and so how many an executor starts unless their number is given.
+ * The cost of one more worker process, which sets the default number of workers per executor.
  *
  * @param bytes memory that it shares with no other process
  * @param cpuSeconds time to load the code

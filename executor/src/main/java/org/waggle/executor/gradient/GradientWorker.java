@@ -39,9 +39,9 @@ public record GradientWorker(
 
     /** Where old log-probabilities come from. */
     public enum Ratios {
-        /** The sampler recorded them: the policy changes between the updates of its rollout. */
+        /** The sampler's recorded log-probabilities, used when a rollout gets several updates. */
         RECORDED,
-        /** The trainer's own: this is the only update of its rollout, so every ratio is exactly 1. */
+        /** The trainer's own log-probabilities: the rollout gets one update, so every ratio is exactly 1. */
         ON_POLICY,
         /** None: the texts were given, not sampled. Ratios are 1, and the token accuracy is reported. */
         SUPERVISED

@@ -160,7 +160,8 @@ final class MicroBatch {
 
     /** Concatenates the items' loss derivatives into flat arrays, [N]. */
     TokenDerivatives derivatives(List<ItemLoss> losses) {
-        TokenDerivatives all = new TokenDerivatives(new float[positions], new float[positions], new float[values][positions]);
+        TokenDerivatives all =
+                new TokenDerivatives(new float[positions], new float[positions], new float[values][positions]);
         int at = 0;
         int next = 0;
         for (ItemLoss loss : losses) {

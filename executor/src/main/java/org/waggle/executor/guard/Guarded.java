@@ -68,7 +68,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @throws RunException if the component throws, returns null, or times out
      */
     public <R> R ask(String about, Invocation<? super C, R> question) {
-        return callEach(List.of(about), it -> it, (it, thing) -> question.of(it)).get(0);
+        return callEach(List.of(about), it -> it, (it, thing) -> question.of(it))
+                .get(0);
     }
 
     /**
@@ -78,7 +79,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @param about describes an input in messages
      * @throws RunException if the component throws, returns null, or times out for any input
      */
-    public <A, R> List<R> callEach(List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> question) {
+    public <A, R> List<R> callEach(
+            List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> question) {
         Turn turn = new Turn();
         Future<List<R>> answers = Bystander.call(() -> IntStream.range(0, things.size())
                 .mapToObj(i -> {

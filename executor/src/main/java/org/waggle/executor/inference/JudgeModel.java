@@ -41,7 +41,7 @@ public record JudgeModel(
     /** Tokens of one forward pass of a reward model. */
     public static final int MICRO_BATCH_TOKENS = 4096;
 
-    /** What a score is derived from. */
+    /** The model output that a score is derived from. */
     public enum Answer {
         /** The logits of a classifier. */
         VALUES,

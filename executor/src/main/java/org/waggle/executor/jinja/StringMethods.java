@@ -40,7 +40,9 @@ final class StringMethods {
             Map.entry("join", (text, arguments) -> joined(arguments.value(0, "iterable"), text, arguments.work())),
             Map.entry("find", (text, arguments) -> codePointIndex(text, text.indexOf(arguments.text(0, "sub")))),
             Map.entry("rfind", (text, arguments) -> codePointIndex(text, text.lastIndexOf(arguments.text(0, "sub")))),
-            Map.entry("index", (text, arguments) -> present(codePointIndex(text, text.indexOf(arguments.text(0, "sub"))))),
+            Map.entry(
+                    "index",
+                    (text, arguments) -> present(codePointIndex(text, text.indexOf(arguments.text(0, "sub"))))),
             Map.entry("count", (text, arguments) -> (long) count(text, arguments.text(0, "sub"))),
             Map.entry("zfill", (text, arguments) -> filled(text, "0", arguments)),
             Map.entry("rjust", (text, arguments) -> filled(text, arguments.text(1, "fillchar", " "), arguments)),

@@ -51,7 +51,10 @@ final class ClassifierHead {
                 encoder.valueBias());
     }
 
-    /** The same for the base of an adapter that may have a pooler of its own. The weights move with the layout. */
+    /**
+     * Moves a new pooler into the head for the base of an adapter that may have a pooler of its own. The weights move
+     * with the layout.
+     */
     static Model withPooler(Model base, Predicate<String> isNew) {
         ModelSpec spec = base.spec();
         TextShape shape = withPooler(spec.text(), isNew);

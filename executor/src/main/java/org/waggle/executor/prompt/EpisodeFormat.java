@@ -53,7 +53,7 @@ public final class EpisodeFormat {
     /** The reasoning tag that the latest generation prompt left open, if any. */
     private String opened = "";
 
-    /** What the prompt holds of the first turn, which may begin a reasoning block or a call. */
+    /** The start of the first turn that is already in the prompt, which may open a reasoning block or a tool call. */
     private String prefill = "";
 
     private boolean hasEscapedControlTokens;

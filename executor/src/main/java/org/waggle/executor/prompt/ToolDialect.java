@@ -9,7 +9,7 @@ import org.waggle.executor.toolcall.CallSyntax;
 import org.waggle.executor.toolcall.TaggedJson;
 
 /**
- * How a model is told of its tools, and how it calls them.
+ * The format of a model's tool definitions and tool calls.
  *
  * @param rewrite returns a chat as the template must receive it, without modifying its argument
  */

@@ -77,7 +77,7 @@ public final class PythonCalls {
                 && pools.values().stream().noneMatch(Pool::hasEpisodes);
     }
 
-    /** Returns the memory that the worker has allocated; 0 if it is not running, or the system does not tell. */
+    /** Returns the memory that the worker has allocated; 0 if it is not running, or the system does not report it. */
     public long residentBytes() {
         PythonProcess current = process;
         return current == null ? 0 : current.residentBytes();

@@ -54,7 +54,7 @@ final class PythonData {
                 Objects.requireNonNull(source.getParent()));
     }
 
-    /** Notes the paths in the text of code that lies in a folder. */
+    /** Records the file paths that appear in source code from a folder. */
     void scan(String code, Path folder) {
         // Unlike Path, File accepts a name that the system's charset cannot encode.
         LITERAL.matcher(code)

@@ -37,7 +37,7 @@ public record Ensemble(
         implements Reward {
     /** How the members' scores become one. */
     public enum Aggregate {
-        /** Their mean. */
+        /** The mean of the members' scores. */
         MEAN,
         /** The scores of one member for a whole group: the randomized reward of PR-LSVI (arXiv:2310.14554). */
         SAMPLE

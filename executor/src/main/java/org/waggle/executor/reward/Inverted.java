@@ -46,7 +46,8 @@ public record Inverted(@Doc("Reward to invert.") Reward reward) implements Rewar
     @Override
     public Scores score(Group group, StepContext context) {
         Scores scores = reward.score(group, context);
-        double[] inverted = Arrays.stream(scores.values()).map(score -> 1 - score).toArray();
+        double[] inverted =
+                Arrays.stream(scores.values()).map(score -> 1 - score).toArray();
         return new Scores(inverted, new double[inverted.length][0], scores.remarks());
     }
 

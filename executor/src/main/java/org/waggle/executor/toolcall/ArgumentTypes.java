@@ -119,8 +119,9 @@ public record ArgumentTypes(JsonNode tools) {
             case "integer" -> integer(text).or(() -> number(text).flatMap(ArgumentTypes::exactInteger));
             case "number" ->
                 number(text)
-                        .map(value ->
-                                exactInteger(value).filter(any -> !text.contains(".")).orElse(DoubleNode.valueOf(value)));
+                        .map(value -> exactInteger(value)
+                                .filter(any -> !text.contains("."))
+                                .orElse(DoubleNode.valueOf(value)));
             case "boolean" ->
                 Optional.of(List.of("false", "0", "true", "1").indexOf(text.toLowerCase(Locale.ROOT)))
                         .filter(index -> index >= 0)

@@ -104,7 +104,7 @@ import org.waggle.executor.task.Preprocessing;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.Table;
 
-/** Every component of this module with settings; a new one is added here and then runs all contracts of its axis. */
+/** An instance of every component of this module. Add a new component here to run its contract tests. */
 final class ExampleComponents {
     private static final WeightedSum SUM = new WeightedSum(Map.of(Examples.CHANNEL, 0.5, "other", -2.0));
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.waggle.executor.engine.decoding.GeneratingPolicy;
 
-/** Logits of a sequence against reference values. */
+/** Compares a sequence's logits with reference values. */
 public final class GoldenLogits {
     private GoldenLogits() {}
 
-    /** Log-probabilities of every token at every place are the logits less one number for each place. */
+    /** Asserts that at each position the log-probabilities equal the logits minus a constant. */
     public static void assertSame(GeneratingPolicy policy, int[] ids, float[] logits) {
         int vocabulary = policy.shape().asText().vocabulary();
         List<int[]> everyToken = IntStream.range(0, vocabulary)

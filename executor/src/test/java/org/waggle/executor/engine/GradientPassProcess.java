@@ -24,7 +24,7 @@ import org.waggle.executor.engine.tuned.OptionalParameter;
 
 /** Measures what forward passes keep, in a separate process so that other tests do not affect its memory. */
 final class GradientPassProcess {
-    /** Tokens of a sequence. */
+    /** The sequence length in tokens. */
     static final int LENGTH = 128;
 
     private static final long KIBIBYTE = 1 << 10;
@@ -58,7 +58,7 @@ final class GradientPassProcess {
                 "-cp",
                 System.getProperty("java.class.path"),
                 GradientPassProcess.class.getName());
-        // What is freed goes back to the system at once.
+        // Return freed memory to the operating system immediately.
         process.environment().put("MALLOC_MMAP_THRESHOLD_", "65536");
         process.redirectError(ProcessBuilder.Redirect.DISCARD);
         Process started = process.start();

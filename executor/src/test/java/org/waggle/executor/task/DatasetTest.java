@@ -46,8 +46,7 @@ class DatasetTest {
     @Test
     void aPairNeedsNoColumnForTheQuestionThatBothBeginWith() {
         assertThat(dataset("chosen", "rejected").hasImplicitPrompt()).isTrue();
-        assertThat(dataset("prompt", "chosen", "rejected").hasImplicitPrompt())
-                .isFalse();
+        assertThat(dataset("prompt", "chosen", "rejected").hasImplicitPrompt()).isFalse();
         assertThatThrownBy(() -> dataset("chosen"))
                 .hasMessage("Invalid columns: [chosen] (must have one of prompt and messages)");
     }

@@ -31,7 +31,7 @@ final class FinalQuery {
     private static final Pattern SQL_TAG = Pattern.compile("(?i)<sql>");
     private static final Pattern JSON_KEY = Pattern.compile("(?i)(?:final_?)?(?:sql|query|sql_?query|answer)");
 
-    /** A code block, and whether it says that it is SQL. */
+    /** A code block, and whether it is marked as SQL. */
     private record Block(String text, boolean isMarked) {}
 
     private FinalQuery() {}

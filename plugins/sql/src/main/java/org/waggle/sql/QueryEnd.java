@@ -6,7 +6,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds where a query ends and other text goes on. In doubt the query goes on: a cut one might be right by chance. */
+/**
+ * Finds the end of a query in surrounding text. If in doubt it keeps more, since a truncated query might be correct by
+ * chance.
+ */
 final class QueryEnd {
     /** A comment, a string, a quoted name, a word or a sign. Quotes right after a word are no start of either. */
     private static final Pattern TOKEN = Pattern.compile("--[^\\n]*+|/\\*(?s:.*?)(?:\\*/|\\z)"

@@ -120,7 +120,8 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
 
     /** Infers the column mapping of files, a table or a rollout query; empty if no source is set. */
     private Optional<YamlNode> columns(Undecided key) {
-        Optional<Map<String, String>> found = path(key).map(path -> dataContext().columns(path, siblingValue("format", key)));
+        Optional<Map<String, String>> found =
+                path(key).map(path -> dataContext().columns(path, siblingValue("format", key)));
         if (found.isEmpty() && key.record().values().containsKey("sql")) {
             found = Optional.of(columnsOfRows(siblingValue("sql", key), key));
         }

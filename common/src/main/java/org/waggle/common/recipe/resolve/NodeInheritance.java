@@ -68,7 +68,8 @@ record NodeInheritance(YamlNode.Mapping recipe) {
                     && phase.values().get("optimizer") instanceof YamlNode.Mapping optimizer) {
                 merge(
                         optimizer,
-                        valueOrDefault(explicit, name.text(), new YamlNode.Mapping(new LinkedHashMap<>(), optimizer.place())));
+                        valueOrDefault(
+                                explicit, name.text(), new YamlNode.Mapping(new LinkedHashMap<>(), optimizer.place())));
             }
         }
     }

@@ -199,7 +199,7 @@ public final class RecipeReader {
     }
 
     /**
-     * The name of a recipe, whose components need not be known.
+     * Reads only a recipe's name, so its components need not be registered.
      *
      * @param source name of the file, for messages
      * @throws RunException of kind {@link FailureKind#INPUT} if it isn't YAML, or has no name
@@ -338,9 +338,8 @@ public final class RecipeReader {
 
     private static void requireUsable(Optional<DeferredRecipeError> found, YamlNode root) {
         found.ifPresent(error -> {
-            YamlNode near = YamlPath.parse(error.path())
-                    .map(path -> path.deepest(root))
-                    .orElse(root);
+            YamlNode near =
+                    YamlPath.parse(error.path()).map(path -> path.deepest(root)).orElse(root);
             throw RecordReader.failure(error.what(), near, error.path());
         });
     }

@@ -40,8 +40,9 @@ record SetOption(String said, YamlPath path, YamlNode value) {
         }
         String yaml = setting.substring(equals + 1);
         String content = space < 0 ? "--set " + text : text.substring(0, space + 1) + yaml;
-        YamlNode value =
-                yaml.isBlank() ? new YamlNode.Scalar("", false, content) : new YamlParser(content, line -> content).parse(yaml);
+        YamlNode value = yaml.isBlank()
+                ? new YamlNode.Scalar("", false, content)
+                : new YamlParser(content, line -> content).parse(yaml);
         return new SetOption(content, path.get(), value);
     }
 

@@ -130,7 +130,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
                 .findFirst();
     }
 
-    /** Of the rewards that the phase optimises. */
+    /** Returns the kinds of the rewards that the phase optimizes. */
     private Stream<Reward.Kind> rewardKinds() {
         String rewards = recipe.names(phase() + ".rewards").isEmpty() ? "rewards" : phase() + ".rewards";
         Optional<Composer> composer = read(Composer.class, phase() + ".composer");
@@ -140,7 +140,7 @@ record TrainingChoices(AutoValues recipe, Undecided key) {
                 .map(Reward::kind);
     }
 
-    /** Their paths, the latest first. */
+    /** Returns the recipe paths of the earlier phases, latest first. */
     private Stream<String> earlierPhases() {
         int index = phase().matches("phases\\[\\d+]") ? Integer.parseInt(phase().replaceAll("\\D", "")) : 0;
         return Stream.iterate(index - 1, i -> i >= 0, i -> i - 1).map(i -> "phases[" + i + "]");

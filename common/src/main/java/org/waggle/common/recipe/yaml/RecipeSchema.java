@@ -210,7 +210,7 @@ public final class RecipeSchema {
                         .formatted(component.getName(), axis.getSimpleName())));
     }
 
-    /** The keys of a record, in its order. */
+    /** Returns a record's recipe keys in declaration order. */
     public static List<Key> keys(Class<?> record) {
         RecordComponent[] components = record.getRecordComponents();
         if (components == null) {
@@ -233,7 +233,7 @@ public final class RecipeSchema {
      * @param component component of the record that it fills
      */
     public record Key(RecordComponent component) {
-        /** The key as recipes write it. */
+        /** Returns the key's spelling in recipes. */
         public String name() {
             return Names.kebab(component.getName());
         }
@@ -307,12 +307,12 @@ public final class RecipeSchema {
 
         /** A default wins over a choice, except for held-out: its default only gives {@code {share: 0.1}} a type. */
         public boolean isAutoIfOmitted() {
-            return choice().filter(
-                            choice -> choice == Choice.HELD_OUT || defaultValue().isEmpty())
+            return choice().filter(choice ->
+                            choice == Choice.HELD_OUT || defaultValue().isEmpty())
                     .isPresent();
         }
 
-        /** Its value in a record. */
+        /** Returns this key's value in a record. */
         public Object of(Object record) {
             try {
                 Method accessor = component.getAccessor();

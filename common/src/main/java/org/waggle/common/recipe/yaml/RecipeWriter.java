@@ -27,7 +27,7 @@ import org.waggle.common.spi.ComponentRegistry;
 public final class RecipeWriter {
     private final RecipeSchema schema;
 
-    /** A writer that knows the names of the given components. */
+    /** Creates a writer for recipes that use the given components. */
     public RecipeWriter(ComponentRegistry registry) {
         this.schema = new RecipeSchema(registry);
     }
@@ -121,7 +121,7 @@ public final class RecipeWriter {
         return new YamlNode.Scalar(value instanceof Enum<?> word ? Names.of(word) : value.toString(), false, "");
     }
 
-    /** The shortest usual way to write a number, which reads back as the same double. */
+    /** Formats a number in the shortest conventional form that parses to the same double. */
     private static String decimal(double number) {
         if (number == 0) {
             return Double.compare(number, 0.0) == 0 ? "0" : "-0.0";

@@ -95,7 +95,7 @@ public final class RecordReader {
         return read(type, node, path);
     }
 
-    /** {@code {type: name, …}}, or only the name for a component without keys. */
+    /** Reads a component from {@code {type: name, …}}, or from its bare name if it sets no keys. */
     private Object component(Class<?> axis, YamlNode node, String path) {
         YamlNode.Mapping mapping = node instanceof YamlNode.Scalar name
                 ? new YamlNode.Mapping(Map.of(TYPE, name), name.place())
@@ -204,7 +204,7 @@ public final class RecordReader {
         return path.isEmpty() ? "recipe" : path.substring(path.lastIndexOf('.') + 1);
     }
 
-    /** {@code Invalid key: value (rule), place (path)}. */
+    /** Builds the error {@code Invalid key: value (rule), location (path)}. */
     public static RunException invalid(YamlNode node, String path, String rule) {
         String shown = node instanceof YamlNode.Scalar && RecipeSecrets.isSecret(path) ? Secrets.MASK : node.shown();
         return failure("Invalid %s: %s (%s)".formatted(lastKey(path), shown, rule), node, path);

@@ -17,7 +17,7 @@ import org.waggle.common.recipe.Names;
 public final class ScalarReader {
     private static final Pattern NUMBER = Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
 
-    /** Octal in one version of YAML and decimal in the other. */
+    /** Matches numbers with a leading zero, which are octal in YAML 1.1 and decimal in 1.2. */
     private static final Pattern LEADING_ZERO = Pattern.compile("[-+]?0[0-9]+");
 
     private static final Pattern UNDERSCORE = Pattern.compile("(?<=[0-9])_(?=[0-9])");
@@ -146,7 +146,7 @@ public final class ScalarReader {
         throw RecordReader.failure(what, scalar, path);
     }
 
-    /** The constants of an enum as recipes write them. */
+    /** Returns the spellings of an enum's constants in recipes. */
     public static List<String> words(Class<?> type) {
         return Arrays.stream(type.getEnumConstants())
                 .map(constant -> Names.of((Enum<?>) constant))

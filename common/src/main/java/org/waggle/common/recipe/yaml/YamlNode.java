@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** A YAML node with its source location. The tree is mutable, so that overrides can be applied. */
 public sealed interface YamlNode {
-    /** File and line of its key (of itself, in a list), or the override that it comes from. */
+    /** Returns the file and line of this node's key or list item, or the override that set it. */
     String place();
 
     /** Returns its description for error messages. */

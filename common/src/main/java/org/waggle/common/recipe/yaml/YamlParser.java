@@ -123,8 +123,8 @@ public final class YamlParser {
         if (node instanceof MappingNode mapping && node.getTag().equals(Tag.MAP)) {
             return new YamlNode.Mapping(values(mapping), location);
         }
-        throw failure(
-                "Invalid tag: %s (YAML tags are not supported: remove it), %s".formatted(node.getTag(), location(node)));
+        throw failure("Invalid tag: %s (YAML tags are not supported: remove it), %s"
+                .formatted(node.getTag(), location(node)));
     }
 
     private Map<String, YamlNode> values(MappingNode mapping) {

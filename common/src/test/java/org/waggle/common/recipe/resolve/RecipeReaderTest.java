@@ -238,7 +238,10 @@ class RecipeReaderTest {
     }
 
     private static List<Integer> takenAt(ReferenceRecipe reference) {
-        return IntStream.rangeClosed(1, 7).filter(reference::isRefreshedAt).boxed().toList();
+        return IntStream.rangeClosed(1, 7)
+                .filter(reference::isRefreshedAt)
+                .boxed()
+                .toList();
     }
 
     @Test

@@ -287,6 +287,8 @@ public final class EvaluateCommand implements Callable<Integer> {
         return recipe == null
                 ? RecipeOptions.complete(source + "/recipe.yaml", folders.recipe(source), overrides)
                 : RecipeOptions.read(
-                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)), overrides, spark.resolutionContext());
+                        new RecipeText(recipe.toString(), RecipeOptions.text(recipe)),
+                        overrides,
+                        spark.resolutionContext());
     }
 }

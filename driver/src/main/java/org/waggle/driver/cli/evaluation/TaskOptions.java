@@ -197,7 +197,8 @@ final class TaskOptions {
         String name = channel(channels);
         return new RewardRecipe(
                 Map.of(name, Objects.requireNonNull(channels.get(name))),
-                (group, scores, context) -> Objects.requireNonNull(scores.get(name)).values());
+                (group, scores, context) ->
+                        Objects.requireNonNull(scores.get(name)).values());
     }
 
     /** Returns {@code --problems}, capped at the size of the split. */

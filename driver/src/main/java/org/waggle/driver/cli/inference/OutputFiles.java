@@ -26,7 +26,7 @@ import org.waggle.executor.score.SamplerRunner;
 /**
  * Generates outputs into a folder, one file each, and lists them in the layout of a Hugging Face image folder.
  *
- * @param index the file with a line of JSON for each output; the others lie beside it
+ * @param index the file with a line of JSON for each output; the outputs go into the same folder
  */
 record OutputFiles(Storage storage, Path index, SamplerRunner runner) {
     private static final int SLOTS = 16;

@@ -12,7 +12,7 @@ import org.waggle.driver.resolve.RunResolutionContext;
 import org.waggle.executor.model.RunFolders;
 
 /**
- * What {@code waggle play} plays. It reads only some keys of the recipe, so that the others need not be usable here.
+ * The recipe of {@code waggle play}. It reads only some keys of the recipe, so that the others need not be usable here.
  *
  * @param source a run folder, a YAML file or inline YAML
  */

@@ -89,7 +89,8 @@ public final class SparkOptions {
     }
 
     /**
-     * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the executors' GPUs.
+     * As {@link #resolutionContext()}, but starts Spark early if a recipe's defaults need the size of the executors'
+     * GPUs.
      */
     public RunResolutionContext resolutionContext(LazySpark spark) {
         return new RunResolutionContext(storage(), conf(), () -> {

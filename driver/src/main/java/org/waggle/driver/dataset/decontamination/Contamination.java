@@ -25,9 +25,9 @@ import org.waggle.executor.task.Decontamination;
  * is in an n-gram that the problem also contains. The problem is contaminated if the covered fraction exceeds a
  * threshold.
  *
- * <p>N-grams are joined by hash. One that occurs in more than {@value #MAX_QUESTIONS} held-out questions is
- * boilerplate and is ignored, as are tokens that are in no other n-gram. Cost therefore grows with the number of texts
- * rather than of pairs, and problems that only share a template are kept.
+ * <p>N-grams are joined by hash. One that occurs in more than {@value #MAX_QUESTIONS} held-out questions is boilerplate
+ * and is ignored, as are tokens that are in no other n-gram. Cost therefore grows with the number of texts rather than
+ * of pairs, and problems that only share a template are kept.
  *
  * @param settings the n-gram size and the threshold
  */

@@ -52,7 +52,8 @@ final class RowGrams {
         static final StructType SCHEMA =
                 new StructType().add(PROBLEM, DataTypes.LongType).add(GRAM, DataTypes.LongType);
 
-        private static final List<String> COMPLETION_COLUMNS = List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
+        private static final List<String> COMPLETION_COLUMNS =
+                List.of(RowTask.COMPLETION, RowTask.CHOSEN, RowTask.REJECTED);
 
         @Override
         public Iterator<Row> call(Row row) {
@@ -60,7 +61,9 @@ final class RowGrams {
             Stream<String> others = Stream.of(
                             RowMessages.contents(problem.chat()).stream(),
                             Stream.of(problem.answer()),
-                            COMPLETION_COLUMNS.stream().map(problem.extra()::get).filter(Objects::nonNull))
+                            COMPLETION_COLUMNS.stream()
+                                    .map(problem.extra()::get)
+                                    .filter(Objects::nonNull))
                     .flatMap(texts -> texts);
             long name = row.getAs(PROBLEM);
             return Stream.concat(

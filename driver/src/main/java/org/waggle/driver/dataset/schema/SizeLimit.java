@@ -11,7 +11,7 @@ public final class SizeLimit {
     /** Binary data, such as an image, may be this many times larger. */
     public static final int BINARY_FACTOR = 4;
 
-    /** What a row or value above the limit is, for messages. */
+    /** The phrase for an oversized row or value in error messages. */
     public static final String EXCEEDED = "larger than the limit of %d MB".formatted(TEXT_BYTES / 1_000_000);
 
     private SizeLimit() {}

@@ -79,7 +79,8 @@ final class BucketFiles implements AutoCloseable {
             SplitFile file = files.get(status);
             if (file == null) {
                 file = new SplitFile(
-                        ProblemFile.create(storage, path(status, row.getAs(ValidatedRows.BUCKET))), packers.get(status));
+                        ProblemFile.create(storage, path(status, row.getAs(ValidatedRows.BUCKET))),
+                        packers.get(status));
                 files.put(status, file);
             }
             file.add(ValidatedRows.problem(row));

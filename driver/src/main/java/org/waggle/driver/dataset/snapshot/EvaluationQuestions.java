@@ -56,7 +56,8 @@ record EvaluationQuestions(Snapshot snapshot) {
                 snapshot.settings().tooLong(),
                 snapshot.settings().invalid());
         Snapshot questions = new Snapshot(snapshot.spark(), settings, null, RequiredColumns.NONE);
-        return questions.validatedRows(new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
+        return questions.validatedRows(
+                new DataOrigin.Files(new DataFiles(snapshot.storage(), format).all(path)), true, 1);
     }
 
     /** A training row that quotes a question leaks it, with or without the benchmark's passage and choices. */

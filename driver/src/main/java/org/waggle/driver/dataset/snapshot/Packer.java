@@ -58,7 +58,7 @@ record Packer(Packing strategy, int packTokens, int sequenceTokens) implements S
                 .mapToObj(from -> sequence.slice(from, Math.min(sequence.length(), from + sequenceTokens)));
     }
 
-    /** Of the packs with equally little room to spare, a sequence joins the one that has waited longest. */
+    /** Packs by best fit. Among packs with equal free space, the one that has waited longest wins. */
     private List<List<MaskedTokens>> bestFit(Stream<MaskedTokens> sequences) {
         List<List<MaskedTokens>> packs = new ArrayList<>();
         TreeSet<Room> open = new TreeSet<>(Comparator.comparingInt(Room::tokens).thenComparingInt(Room::since));

@@ -103,7 +103,8 @@ public record Snapshot(
         Storage storage = storage();
         // Separate held-out files are reread in full by each run, so they need no carrying over.
         List<String> before = settings.heldOut() instanceof HeldOut.Share
-                ? increment.heldOutBefore()
+                ? increment
+                        .heldOutBefore()
                         .map(data -> PreviousHeldOut.files(storage, data))
                         .orElse(List.of())
                 : List.of();
@@ -126,7 +127,8 @@ public record Snapshot(
         storage.makeFolder(folder);
         List<String> fileSummary =
                 settings instanceof Dataset files ? content().files(storage, files, trained, heldOut) : List.of();
-        SnapshotManifest manifest = manifest(writeBuckets(trained, heldOut, before, buckets(all), folder), all, fileSummary);
+        SnapshotManifest manifest =
+                manifest(writeBuckets(trained, heldOut, before, buckets(all), folder), all, fileSummary);
         new CountedParquet(storage, folder)
                 .requireWritten(
                         manifest.parts().stream()

@@ -79,7 +79,9 @@ public record SnapshotTask(
 
     private long trainingRow(Seed seed, long index) {
         long size = size(Split.TRAIN);
-        return settings.preprocessing().shuffle() ? new Epochs(size, seed.at("dataset")).problemAt(index) : index % size;
+        return settings.preprocessing().shuffle()
+                ? new Epochs(size, seed.at("dataset")).problemAt(index)
+                : index % size;
     }
 
     private Problem read(Part part, long row) {

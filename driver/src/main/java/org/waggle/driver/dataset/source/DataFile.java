@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.FileStatus;
  * @param note its split, such as "test split", or why it is skipped; empty for a file that belongs to no split
  */
 record DataFile(FileStatus status, String name, Use use, String note) {
-    /** What a file is read for. */
+    /** The role of a file in a dataset. */
     enum Use {
         TRAIN,
         HELD_OUT,

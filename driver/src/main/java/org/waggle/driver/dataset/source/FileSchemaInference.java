@@ -50,7 +50,7 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
         return FileTypes.of(storage, path, generatesImages);
     }
 
-    /** Returns the number of training rows, if the format tells it without reading them. */
+    /** Returns the number of training rows, if the format provides it without reading them. */
     public OptionalLong rows(DataFormat format) {
         return format == DataFormat.IMAGES
                 ? OptionalLong.of(new DataFiles(storage, format)
@@ -185,7 +185,8 @@ public record FileSchemaInference(Storage storage, String path, BooleanSupplier 
                 } catch (JsonProcessingException e) {
                     // Among readable rows, task.invalid decides about this one when the snapshot is written.
                     firstError = firstError.isEmpty()
-                            ? "line %d cannot be read as JSON (%s)".formatted(record.line(), LineDecoder.errorMessage(e))
+                            ? "line %d cannot be read as JSON (%s)"
+                                    .formatted(record.line(), LineDecoder.errorMessage(e))
                             : firstError;
                 }
             }

@@ -106,7 +106,9 @@ record ImageMetadata(DataFile file, List<DataRecord> records, Schema schema, Str
     }
 
     private static String reason(Exception e) {
-        return e instanceof JsonProcessingException json ? LineDecoder.errorMessage(json) : String.valueOf(e.getMessage());
+        return e instanceof JsonProcessingException json
+                ? LineDecoder.errorMessage(json)
+                : String.valueOf(e.getMessage());
     }
 
     private static DataRecord.Reader open(Storage storage, FilePart part) throws IOException {

@@ -128,7 +128,9 @@ public final class TableSchemaInference {
             // Spark's Scala code throws checked exceptions without declaring them.
             throw e instanceof SparkThrowable
                     ? new RunException(
-                            FailureKind.INPUT, "Cannot read data %s: %s".formatted(path, ReadFailure.errorMessage(e)), e)
+                            FailureKind.INPUT,
+                            "Cannot read data %s: %s".formatted(path, ReadFailure.errorMessage(e)),
+                            e)
                     : ReadFailure.of(path, e);
         }
     }

@@ -47,7 +47,7 @@ public record Consumers(
             new Consumers(List.of(), OfSplit.NONE, OfSplit.NONE, false, false, false, false);
 
     /**
-     * What reads one split.
+     * The consumers of one split.
      *
      * @param rewards the rewards that score it, by name
      * @param sampledTokens the longest completion that is sampled for it; 0 if none is

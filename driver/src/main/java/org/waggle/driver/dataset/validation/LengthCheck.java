@@ -96,7 +96,9 @@ record LengthCheck(RowTask settings, RequiredColumns required, ModelSpec model, 
 
     private ProblemLength length(Problem problem) {
         return ProblemLength.of(
-                model, settings, required.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
+                model,
+                settings,
+                required.consumers().openEpisodes() ? EpisodeFormat.withCallsParsed(problem) : problem);
     }
 
     private ProblemLength withAnswer(ProblemLength length, Problem problem) {

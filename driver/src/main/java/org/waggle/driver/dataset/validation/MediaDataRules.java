@@ -21,7 +21,8 @@ import org.waggle.executor.task.RowTask;
 import org.waggle.executor.tokenizer.Truncation;
 
 /** The rows of a media model have a short prompt and, for SFT, an example that the model can read. */
-record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec model, MediaShape shape) implements DataRules {
+record MediaDataRules(RowTask settings, RequiredColumns required, ModelSpec model, MediaShape shape)
+        implements DataRules {
     @Override
     public void requirePreprocessing(Task task) {
         PreprocessingCheck.require(

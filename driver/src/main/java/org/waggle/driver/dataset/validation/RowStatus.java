@@ -6,21 +6,21 @@ public enum RowStatus {
     TRAIN("to train on"),
     /** The row belongs to the held-out split. */
     HELD_OUT("held out"),
-    /** It is a training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
+    /** A training problem whose completion is labelled as bad, in a recipe with an SFT phase. */
     NEGATIVE("labelled as bad and skipped by SFT"),
-    /** It is a tied pair, or one with an empty completion. */
+    /** A tied pair, or one with an empty completion. */
     NO_PREFERENCE("dropped as tied or empty pairs"),
-    /** It duplicates another row. */
+    /** A duplicate of another row. */
     DUPLICATE("dropped as duplicates"),
-    /** It is a training row whose question is also in the held-out set. */
+    /** A training row whose question is also in the held-out set. */
     IN_HELD_OUT("dropped as held out elsewhere"),
-    /** It leaks too much of a held-out question. */
+    /** The row leaks too much of a held-out question. */
     CONTAMINATED("dropped as contaminated"),
     /** The row exceeds the token limit. */
     TOO_LONG("dropped as too long"),
     /** None of its tokens counts in the loss, usually after truncation. */
     UNTRAINED("dropped with no token left to train on"),
-    /** It is malformed or lacks a required value. */
+    /** The row is malformed or lacks a required value. */
     INVALID("dropped as invalid");
 
     private final String text;

@@ -140,7 +140,8 @@ public record RowValidator(
             throw new BadRow("%s", String.valueOf(e.getMessage()).replace(" of problem " + problem.id(), ""));
         }
         if (settings.tooLong() == BadRowAction.REFUSE) {
-            throw RunException.input("Invalid row: %s: %s; or set task.too-long=drop)", location.get(), fitted.excess());
+            throw RunException.input(
+                    "Invalid row: %s: %s; or set task.too-long=drop)", location.get(), fitted.excess());
         }
         return ValidatedRows.counted(RowStatus.TOO_LONG);
     }

@@ -24,7 +24,8 @@ class RequiredColumnsCheckTest {
     private static final RequiredColumns PAIR =
             new RequiredColumns(false, true, false, new TreeMap<>(), new TreeMap<>());
 
-    private static void check(Dataset settings, RequiredColumns required, String json, boolean heldOut) throws Exception {
+    private static void check(Dataset settings, RequiredColumns required, String json, boolean heldOut)
+            throws Exception {
         JsonNode row = new ObjectMapper().readTree(json.replace('\'', '"'));
         new RequiredColumnsCheck(settings, required).check(row, new RowProblem(settings, true, false).of(row), heldOut);
     }

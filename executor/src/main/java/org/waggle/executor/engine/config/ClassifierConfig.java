@@ -154,7 +154,7 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed).withEncoderHead(labels);
     }
 
-    /** The same for an encoder, which keeps its padding token: RoBERTa's positions depend on it. */
+    /** Sets the classification head of an encoder, which keeps its padding token: RoBERTa's positions depend on it. */
     public ClassifierConfig withEncoderHead(int labels) {
         ObjectNode changed = root.deepCopy();
         changed.putArray("architectures").add(Architectures.classifier(node()));

@@ -29,7 +29,8 @@ public record Libtorch(String version, String flavor, String place, int gpus, bo
      * @throws RunException if the requested GPU is not available
      */
     public static OptionalInt gpu(String requested) {
-        if (requested.equals(NO_GPU) || (requested.isEmpty() && CudaDriver.gpus().isEmpty())) {
+        if (requested.equals(NO_GPU)
+                || (requested.isEmpty() && CudaDriver.gpus().isEmpty())) {
             return OptionalInt.empty();
         }
         int there = loaded().gpus();

@@ -233,7 +233,8 @@ public record JudgeReward(
 
     /** Returns the model, local or served. */
     public TextGenerator generator() {
-        return localModel().<TextGenerator>map(LocalGenerator::new)
+        return localModel()
+                .<TextGenerator>map(LocalGenerator::new)
                 .orElseGet(() -> new ServedGenerator(
                         new Service(server, headers, timeoutSeconds, retries),
                         new ChatRequests(model, variables, extraBody),

@@ -42,7 +42,8 @@ record Voting(JudgeReward judge, TextGenerator generator) {
     /** Sampled with the problem's seed alone, so that it is the same whichever of its completions are judged. */
     private GenerationResponse rubric(Problem problem, Seed seed) {
         return judge.criteria()
-                ? generator.response(judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
+                ? generator.response(
+                        judge.text().forCriteria(problem), seed.at("criteria"), judge.settings(judge.votes()))
                 : new GenerationResponse("", "");
     }
 
@@ -62,7 +63,8 @@ record Voting(JudgeReward judge, TextGenerator generator) {
         List<List<GenerationResponse>> responses = generator.responses(requests, judge.settings(judge.votes()));
         List<List<Vote>> votes = IntStream.range(0, ballots.size())
                 .mapToObj(i -> responses.get(i).stream()
-                        .map(response -> new Vote(ballots.get(i), requests.get(i).text(), response, line))
+                        .map(response ->
+                                new Vote(ballots.get(i), requests.get(i).text(), response, line))
                         .toList())
                 .toList();
         return judge.compares() ? List.of(votes.stream().flatMap(List::stream).toList()) : votes;

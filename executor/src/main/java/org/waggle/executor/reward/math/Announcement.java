@@ -36,7 +36,9 @@ final class Announcement {
     /** Returns the first answer after the last announcement. */
     static Optional<MathExpression> in(String text, List<Candidate> candidates) {
         int end = last(text);
-        return end < 0 ? Optional.empty() : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
+        return end < 0
+                ? Optional.empty()
+                : AnswerFinder.bare(line(text, end)).or(() -> following(text, end, candidates));
     }
 
     /** Returns the announced answer of a text without numbers, or the whole text if none is announced. */

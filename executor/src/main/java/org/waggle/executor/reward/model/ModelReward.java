@@ -114,11 +114,11 @@ public record ModelReward(
     public enum Heads {
         /** The mean of an ensemble; a classifier with several labels is rejected. */
         AUTO,
-        /** Their mean. */
+        /** The mean of the heads' scores. */
         MEAN,
         /** The minimum, so a completion must score well with every head. */
         LEAST,
-        /** Their standard deviation. */
+        /** The standard deviation of the heads' scores. */
         DEVIATION,
         /** The first. */
         FIRST;
@@ -137,13 +137,13 @@ public record ModelReward(
     public enum OfSteps {
         /** The minimum. */
         LEAST,
-        /** Their mean. */
+        /** The mean of the steps' scores. */
         MEAN,
         /** The last step's score, which is conditioned on all steps. */
         LAST,
         /** The fraction of steps that score above 0, and so are more likely correct than not. */
         SHARE,
-        /** The product of σ(value): the probability that all are right, if they are independent. */
+        /** The product of σ(value): the probability that all steps are correct, if they are independent. */
         PRODUCT,
         /** The highest. */
         MOST,

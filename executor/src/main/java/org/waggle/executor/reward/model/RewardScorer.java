@@ -85,8 +85,9 @@ final class RewardScorer {
 
     private List<TrainingSequence> sequences(Problem problem, List<String> completions) {
         CompletionEncoder encoder = new CompletionEncoder(prompts);
-        List<TrainingSequence> sequences =
-                completions.stream().map(text -> encoder.completion(problem, text)).toList();
+        List<TrainingSequence> sequences = completions.stream()
+                .map(text -> encoder.completion(problem, text))
+                .toList();
         JudgeModel.requireFits(
                 sequences, "reward model " + reward.model(), model.spec().text());
         return sequences;

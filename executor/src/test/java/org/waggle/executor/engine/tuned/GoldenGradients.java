@@ -6,13 +6,13 @@ import org.waggle.executor.engine.GoldenTensors;
 import org.waggle.executor.engine.GradientAccumulator;
 import org.waggle.executor.engine.ParameterLayout;
 
-/** The gradient of every parameter against reference values. */
+/** Compares every parameter's gradient with reference values. */
 final class GoldenGradients {
     private static final float TOLERANCE = 1e-4f;
 
     private GoldenGradients() {}
 
-    /** All within 1e-4 of the largest value of their tensor. */
+    /** Asserts agreement within 1e-4 of each tensor's largest value. */
     static void assertSame(DecoderPolicy policy, GradientAccumulator gradient, GoldenTensors golden, String prefix) {
         for (ParameterLayout.Parameter parameter : policy.layout().parameters()) {
             long from = parameter.offset();

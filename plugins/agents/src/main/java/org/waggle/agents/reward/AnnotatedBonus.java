@@ -77,7 +77,7 @@ public record AnnotatedBonus(
     }
 
     /**
-     * What it has learned.
+     * The learned state of the bonus.
      *
      * @param queue unlabelled texts, newest first
      * @param classifier empty until it is trained
@@ -99,7 +99,7 @@ public record AnnotatedBonus(
     }
 
     /**
-     * What one group adds.
+     * One group's contribution to the state.
      *
      * @param attempted texts taken from the queue; those without a label queue up again when they are next seen
      * @param seen its distinct unlabelled texts

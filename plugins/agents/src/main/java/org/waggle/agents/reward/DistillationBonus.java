@@ -48,7 +48,7 @@ public record DistillationBonus(
         int updates)
         implements LearnedReward {
     /**
-     * What it has learned.
+     * The learned state of the bonus.
      *
      * @param bonuses of all visits so far, before normalization
      */

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.waggle.curation.preference.Decision.Action;
 
 /**
- * What a curation did.
+ * The summary of a curation run.
  *
  * @param counts one for each decision that was made; they add up to the rows that were read
  * @param failure the first failure of a reward; empty if there was none

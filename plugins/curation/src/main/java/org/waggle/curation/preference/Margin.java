@@ -15,7 +15,7 @@ import org.waggle.executor.reward.MemberScores;
  * @param failure why the reward gave no score; otherwise empty
  */
 record Margin(double value, double deviation, String failure) {
-    /** Of a reward that was not called. */
+    /** The margin of a reward that was not called. */
     static final Margin NONE = new Margin(Double.NaN, Double.NaN, "");
 
     /** Returns the margin of a pair that was scored as one group or as two, the chosen completion first. */

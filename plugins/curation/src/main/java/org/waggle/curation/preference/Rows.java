@@ -20,7 +20,7 @@ final class Rows {
     /** Why the row is invalid or has no score; otherwise null. */
     static final String FAILURE = "failure";
 
-    /** Its {@link Evidence}; null if it is invalid or has no score. */
+    /** The column of a pair's {@link Evidence}; null if the pair is invalid or has no score. */
     static final String EVIDENCE = "evidence";
 
     /** Whether it is a valid pair. */

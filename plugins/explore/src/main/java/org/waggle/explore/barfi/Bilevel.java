@@ -20,7 +20,7 @@ final class Bilevel implements Job.Session {
     private static final int HESSIAN_BATCHES = 4;
 
     /**
-     * What a checkpoint has.
+     * The checkpointed state.
      *
      * @param policy θ of {@link LinearPolicy}
      * @param reward φ of {@link AlignedReward}

@@ -23,7 +23,7 @@ import org.waggle.explore.network.Trainable;
  * and what they leave of it to novelty search. The autoencoder is trained after 1, 3, 6, 10, … steps of exploration.
  */
 final class DiversitySearch implements Job.Session {
-    /** What sets the four searches apart. */
+    /** The settings that distinguish the four search algorithms. */
     record Variant(Survival survival, Optional<AutoencoderSettings> autoencoder, Optional<EmitterSettings> emitters) {}
 
     /**

@@ -25,7 +25,7 @@ record Emitter(
     private static final int COMPARED = 3;
 
     /**
-     * What a run gave.
+     * The result of running an emitter.
      *
      * @param records the individuals that beat the emitter's best return when they were evaluated
      */

@@ -25,7 +25,7 @@ final class MetaTraining implements Job.Session {
     private static final double CLIP_NORM = 0.5;
 
     /**
-     * What a checkpoint has.
+     * The checkpointed state.
      *
      * @param sources the function's values, [source tasks][candidates]; empty before the first step
      */

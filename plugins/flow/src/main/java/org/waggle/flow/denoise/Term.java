@@ -13,7 +13,7 @@ import org.waggle.flow.schedule.Vectors;
 public record Term(int token, DenoiserInput query, Transition transition, Kind kind, float[] target, double weight) {
     private static final double LOG_ROOT_TWO_PI = Math.log(2 * Math.PI) / 2;
 
-    /** What the log-probability is. */
+    /** How a term's log-probability is defined. */
     public enum Kind {
         /** log N(y; μ, std²), averaged over dimensions as in DDPO and Flow-GRPO. */
         GAUSSIAN,

@@ -38,7 +38,7 @@ public final class ImageFiles {
     /** Pillow's limit. */
     private static final long MAX_PIXELS = 178_956_970;
 
-    /** Of a larger image only some rows and columns are decoded, which bounds the memory. */
+    /** Larger images are subsampled while decoding, which bounds memory use. */
     private static final long MAX_DECODED_PIXELS = 1L << 25;
 
     private static final int LEVELS = 255;

@@ -80,7 +80,8 @@ public record ImageFolder(
     @Override
     public Problem problem(Seed seed, Split split, long index) {
         long training = size(Split.TRAIN);
-        long place = split == Split.TRAIN ? new Epochs(training, seed.at("dataset")).problemAt(index) : training + index;
+        long place =
+                split == Split.TRAIN ? new Epochs(training, seed.at("dataset")).problemAt(index) : training + index;
         ImageListing.Entry entry = entries().get((int) place);
         Map<String, String> columns = new TreeMap<>(entry.columns());
         columns.put(RowTask.COMPLETION, entry.uri());

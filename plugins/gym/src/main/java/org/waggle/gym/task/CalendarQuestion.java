@@ -46,7 +46,10 @@ public enum CalendarQuestion {
                             "Starting from %s, which weekday was it %d days before?".formatted(day, days),
                             "Count backward %d days from %s - what's the weekday?".formatted(days, day));
             return new QuestionAndAnswer(
-                    texts, start + (offset < 0 ? "" : "+") + offset, Reply.WEEKDAY, weekdayName(start.plusDays(offset)));
+                    texts,
+                    start + (offset < 0 ? "" : "+") + offset,
+                    Reply.WEEKDAY,
+                    weekdayName(start.plusDays(offset)));
         }
     },
     /** The weekday of a date. */
@@ -91,10 +94,14 @@ public enum CalendarQuestion {
             List<String> texts = List.of(
                     "If the first day of the year was a %s, what day of the week will %s be?"
                             .formatted(weekdayName(first), text),
-                    "Given that January 1 fell on a %s, which weekday occurs on %s?".formatted(weekdayName(first), text),
+                    "Given that January 1 fell on a %s, which weekday occurs on %s?"
+                            .formatted(weekdayName(first), text),
                     "In a year where %s is January 1st, name the weekday of %s.".formatted(weekdayName(first), text));
             return new QuestionAndAnswer(
-                    texts, weekdayName(first) + " " + day, Reply.WEEKDAY, weekdayName(first.plus(day.getDayOfYear() - 1)));
+                    texts,
+                    weekdayName(first) + " " + day,
+                    Reply.WEEKDAY,
+                    weekdayName(first.plus(day.getDayOfYear() - 1)));
         }
     },
     /** The day of the month of a recurring event, such as the second Tuesday. */
@@ -165,9 +172,11 @@ public enum CalendarQuestion {
                             .formatted(weekday, from, to, year),
                     "Between %s, %d and %s, %d (counting both dates), how many times does %s occur?"
                             .formatted(from, year, to, year, weekday));
-            long count =
-                    days(start, end).filter(day -> weekdayName(day).equals(weekday)).count();
-            return new QuestionAndAnswer(texts, "%s %s..%s".formatted(weekday, start, end), Reply.COUNT, Long.toString(count));
+            long count = days(start, end)
+                    .filter(day -> weekdayName(day).equals(weekday))
+                    .count();
+            return new QuestionAndAnswer(
+                    texts, "%s %s..%s".formatted(weekday, start, end), Reply.COUNT, Long.toString(count));
         }
     },
     /** The number of business days (Monday to Friday) between two dates, inclusive. */
@@ -216,7 +225,8 @@ public enum CalendarQuestion {
                     "Determine if the year %d is a leap year.".formatted(year),
                     "Is %d a leap year?".formatted(year),
                     "Tell me whether %d is a leap year.".formatted(year));
-            return new QuestionAndAnswer(texts, Integer.toString(year), Reply.YES_OR_NO, Year.isLeap(year) ? "Yes" : "No");
+            return new QuestionAndAnswer(
+                    texts, Integer.toString(year), Reply.YES_OR_NO, Year.isLeap(year) ? "Yes" : "No");
         }
     };
 

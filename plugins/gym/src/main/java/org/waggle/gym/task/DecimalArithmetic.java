@@ -119,7 +119,8 @@ public record DecimalArithmetic(
         return new int[] {range.get(0).asInt(), range.get(1).asInt()};
     }
 
-    private static GymQuestion question(String expression, int precision, List<Integer> indices, boolean saysPrecision) {
+    private static GymQuestion question(
+            String expression, int precision, List<Integer> indices, boolean saysPrecision) {
         Map<String, Object> notes = new TreeMap<>(
                 Map.of("decimal_places", decimals(expression), "difficulty", Map.of("decimal_places", indices)));
         if (saysPrecision) {

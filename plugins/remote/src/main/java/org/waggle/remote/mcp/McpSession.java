@@ -107,7 +107,7 @@ final class McpSession implements AutoCloseable {
         }
     }
 
-    /** Of the protocol's errors, only invalid parameters are the policy's. */
+    /** Among protocol errors, only invalid parameters are blamed on the policy. */
     private Mono<ToolResult> rejected(String action, McpError error) {
         int code = error.getJsonRpcError().code();
         return code == McpSchema.ErrorCodes.INVALID_PARAMS

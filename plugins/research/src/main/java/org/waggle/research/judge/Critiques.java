@@ -141,7 +141,11 @@ public record Critiques(
                     .get(i)
                     .isAnsweredBy(response)
                     .ifPresent(isCorrect -> critiques.add(new Critique(
-                            prompt, response.text(), isCorrect, false, isCorrect && !isSkipped && isWellFormed(response))));
+                            prompt,
+                            response.text(),
+                            isCorrect,
+                            false,
+                            isCorrect && !isSkipped && isWellFormed(response))));
         }
         return critiques;
     }

@@ -7,7 +7,7 @@ import org.waggle.common.data.Origin;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Sampler.Request;
 
-/** What all samplers do alike with the candidates for a sample. */
+/** Candidate handling that all search samplers share. */
 public final class Candidates {
     private Candidates() {}
 

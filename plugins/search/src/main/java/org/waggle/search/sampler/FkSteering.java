@@ -42,11 +42,11 @@ public record FkSteering(
         @Default("\"\"") @Doc(CHANNEL) String channel,
         @Default("{}") @Doc(SETTINGS) SamplingSettings settings)
         implements GuidedSampler {
-    /** What a particle is weighted by. */
+    /** The potential function that weights a particle. */
     public enum Potential {
         /** The increase of its reward. */
         DIFFERENCE,
-        /** Its highest reward. */
+        /** The particle's highest reward. */
         MAX,
         /** The sum of its rewards. */
         SUM

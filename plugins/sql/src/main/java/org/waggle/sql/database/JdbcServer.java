@@ -18,7 +18,7 @@ final class JdbcServer {
     /** SQLSTATE classes of a failed connection, a server without resources, and its start or shutdown. */
     private static final List<String> OF_SERVER = List.of("08", "53", "57P");
 
-    /** How PostgreSQL, MySQL and Oracle say that they have no connection left. */
+    /** Matches the out-of-connections errors of PostgreSQL, MySQL and Oracle. */
     private static final Pattern FULL =
             Pattern.compile("(?i)too many|connection slots|max_\\w*connections|maximum number of");
 

@@ -19,7 +19,7 @@ final class Quoting {
         variadic verbose when where window with\
         """.split("\\s"));
 
-    /** Those of SQLite's that DuckDB lacks. */
+    /** Words that SQLite reserves and DuckDB does not. */
     private static final Set<String> RESERVED_IN_SQLITE = Set.of("""
         add alter autoincrement between commit delete drop escape exists index insert nothing set transaction update \
         values\

@@ -95,8 +95,9 @@ public record LetterPreferences(
         boolean isApart = IntStream.range(0, letters)
                 .allMatch(i -> Math.floorMod(indices[(i + 1) % letters] - indices[i], ALPHABET) > 1);
         return isApart
-                ? Optional.of(
-                        IntStream.of(indices).mapToObj(LetterPreferences::letter).collect(Collectors.joining()))
+                ? Optional.of(IntStream.of(indices)
+                        .mapToObj(LetterPreferences::letter)
+                        .collect(Collectors.joining()))
                 : Optional.empty();
     }
 
