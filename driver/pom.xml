@@ -10,16 +10,6 @@
   <dependencies>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-common</artifactId></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId></dependency>
-    <!-- Plugins are found by their service files: tests read all recipes, and write the references of all components. -->
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-agents</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-explore</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-gym</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-remote</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-search</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-sql</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.waggle</groupId><artifactId>waggle-trackers</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>
@@ -60,6 +50,8 @@
             <id>fixtures</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Also under -Pquick, where it may be empty, so that its dependents resolve. -->
+              <skip>false</skip>
               <includes>
                 <include>org/waggle/driver/cli/Said.class</include>
                 <include>org/waggle/driver/recipe/ShippedRecipe.class</include>

@@ -12,11 +12,14 @@
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-executor</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-plugins</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-flow</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-research</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-testbeds</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-ml</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- Only sets the build order: tests read the jar from its target folder. -->
     <dependency><groupId>org.waggle</groupId><artifactId>waggle-application</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-minicluster</artifactId><scope>test</scope>
       <!-- Excluded so that Surefire does not look for JUnit 4 tests. -->

@@ -18,18 +18,6 @@
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-
-  <profiles>
-    <!-- Takes the place of the next one: without tests there is no such jar. -->
-    <profile><id>quick</id></profile>
-    <!-- The driver's test fixtures. -->
-    <profile>
-      <id>fixtures</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
-      <dependencies>
-        <dependency><groupId>org.waggle</groupId><artifactId>waggle-driver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -172,11 +172,10 @@ class RewardModelTest {
 
     @Test
     void aRunThatAnEarlierReleaseBeganKeepsItsPosition() throws IOException {
-        Recipe recipe = new ShippedRecipe("uneven-sums-judge.yaml")
-                .read(List.of("models.judge=" + MODELS.resolve("base"))).parts().stream()
-                        .filter(part -> !part.phases().get(0).objective().trainsWriter())
-                        .findFirst()
-                        .orElseThrow();
+        Recipe recipe = ShippedRecipe.withRewardModel("models.judge=" + MODELS.resolve("base")).parts().stream()
+                .filter(part -> !part.phases().get(0).objective().trainsWriter())
+                .findFirst()
+                .orElseThrow();
         Storage storage = Storages.open();
         RunFolder run = new RunFolder(storage.qualified(folder.toString()));
         Files.writeString(folder.resolve("recipe.yaml"), "name: run");
@@ -200,7 +199,7 @@ class RewardModelTest {
                 config -> config.put("tie_word_embeddings", true)
                         .putArray("architectures")
                         .add("LlamaForCausalLM"));
-        Recipe recipe = new ShippedRecipe("uneven-sums-judge.yaml").read(List.of("models.policy=" + policy));
+        Recipe recipe = ShippedRecipe.withRewardModel("models.policy=" + policy);
         Storage storage = Storages.open();
         RunFolder run = new RunFolder(storage.qualified(folder.resolve("run").toString()));
         CheckpointStore store = new CheckpointStore(storage, run.checkpoints());

@@ -39,7 +39,12 @@ class GpuFitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none,none", "lora,none", "none,maze", "lora,maze"})
+    @CsvSource({
+        "none,none",
+        "lora,none",
+        "none,'{type: gym, file: game.py, factory: Game}'",
+        "lora,'{type: gym, file: game.py, factory: Game}'"
+    })
     void qwen3With8BFits80GbByDefaultWithAsManySlotsAsPossible(String adapter, String environment) throws IOException {
         String[] settings = {"models.policy.adapter=" + adapter, "environment=" + environment};
         RunMemory run = RunMemory.of(models.recipe("qwen3-8b", local(79), settings), STORAGE);

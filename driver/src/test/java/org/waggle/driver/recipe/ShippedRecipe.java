@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.ResolutionContext;
 import org.waggle.common.recipe.yaml.RecipeWriter;
 import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.common.spi.Plugin;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
@@ -19,7 +21,7 @@ import org.waggle.executor.BuiltinPlugin;
  * @param file the recipe
  */
 public record ShippedRecipe(Path file) implements ResolutionContext {
-    static final Checkpoint SMOLLM2 = new Checkpoint(
+    public static final Checkpoint SMOLLM2 = new Checkpoint(
             134_515_008,
             true,
             576,
@@ -29,8 +31,8 @@ public record ShippedRecipe(Path file) implements ResolutionContext {
                     ? List.of("q_proj", "v_proj")
                     : List.of("q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"));
 
-    static final Path FOLDER = Path.of("..", "recipes");
-    static final ComponentRegistry REGISTRY = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+    public static final Path FOLDER = Path.of("..", "recipes");
+    public static final ComponentRegistry REGISTRY = shippedComponents();
 
     /** The recipe of a file's name. */
     public ShippedRecipe(String name) {
@@ -45,6 +47,24 @@ public record ShippedRecipe(Path file) implements ResolutionContext {
     /** All that it says, as a run keeps it. */
     public String complete() throws IOException {
         return new RecipeWriter(REGISTRY).write(read(List.of()));
+    }
+
+    /** Reads a recipe that trains a policy and its reward model, without its evaluators, which need a plugin. */
+    public static Recipe withRewardModel(String... overrides) throws IOException {
+        return new ShippedRecipe("uneven-sums-judge.yaml")
+                .read(Stream.concat(Stream.of("evaluators={}"), Stream.of(overrides))
+                        .toList());
+    }
+
+    /** Returns the components on the class path, without the integration tests' own. */
+    private static ComponentRegistry shippedComponents() {
+        ComponentRegistry registry = new ComponentRegistry();
+        new BuiltinPlugin().register(registry);
+        new PhasePlugin().register(registry);
+        Plugin.installed().stream()
+                .filter(plugin -> !plugin.getClass().getPackageName().startsWith("org.waggle.integration"))
+                .forEach(plugin -> plugin.register(registry));
+        return registry;
     }
 
     @Override

@@ -19,7 +19,7 @@ class SharedPhasesTest {
 
     /** With the phases warm-up (policy), judge and chosen (policy). */
     private static Recipe judged(String... overrides) throws IOException {
-        return new ShippedRecipe("uneven-sums-judge.yaml").read(List.of(overrides));
+        return ShippedRecipe.withRewardModel(overrides);
     }
 
     private static List<String> shared(Recipe recipe, Recipe... others) {

@@ -5,19 +5,22 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.MethodStatus;
 import org.waggle.common.recipe.Purpose;
 import org.waggle.common.recipe.yaml.TrainingMethod;
 
 /**
- * The listing of {@code waggle methods}: training methods and the other names of papers by purpose, then all components
- * by type.
+ * The listing of {@code waggle methods}: the recommended methods, the other methods and names of papers by purpose,
+ * then all components by type.
  *
  * @param components the registered components by type and name, without phases
  */
@@ -26,7 +29,16 @@ record MethodList(
         List<Paper> papers,
         SortedMap<String, SortedMap<String, Class<?>>> components) {
 
-    private record Entry(String name, Purpose purpose, String description) {}
+    private static final Comparator<Entry> ORDER = Comparator.comparing(
+                    (Entry entry) -> entry.status() != MethodStatus.RECOMMENDED)
+            .thenComparing(Entry::purpose)
+            .thenComparing(Entry::status);
+
+    private record Entry(String name, Purpose purpose, MethodStatus status, String description) {
+        String heading() {
+            return status == MethodStatus.RECOMMENDED ? "Start here" : purpose.heading();
+        }
+    }
 
     /** Returns a heading for each purpose, and a line for each entry that starts with its name. */
     String text() {
@@ -36,9 +48,10 @@ record MethodList(
         String line = "%-" + width + "s  %s%n";
         StringBuilder text = new StringBuilder();
         entries.stream()
-                .collect(groupingBy(Entry::purpose, TreeMap::new, toList()))
-                .forEach((purpose, group) -> {
-                    text.append("%s:%n".formatted(purpose.heading()));
+                .sorted(ORDER)
+                .collect(groupingBy(Entry::heading, LinkedHashMap::new, toList()))
+                .forEach((heading, group) -> {
+                    text.append("%s:%n".formatted(heading));
                     group.forEach(entry -> text.append(line.formatted(entry.name(), entry.description())));
                     text.append(System.lineSeparator());
                 });
@@ -58,8 +71,9 @@ record MethodList(
             Purpose purpose = method.purpose()
                     .or(() -> Optional.ofNullable(owners.get(method.name())).map(Paper::purpose))
                     .orElse(Purpose.OTHER);
-            String description = "%s [%s]".formatted(firstSentence(method.about()), method.paper());
-            entries.put(method.name(), new Entry(method.name(), purpose, description));
+            String description = "%s%s [%s]"
+                    .formatted(label(method.status()), MethodReference.firstSentence(method.about()), method.paper());
+            entries.put(method.name(), new Entry(method.name(), purpose, method.status(), description));
         }
         return entries.values();
     }
@@ -72,16 +86,20 @@ record MethodList(
                 byType.isEmpty() ? "(command) " : byType.keySet().stream().collect(joining(", ", "(", ") "));
         String summary = byType.isEmpty() || name.equals(paper.mainName())
                 ? paper.summary()
-                : firstSentence(byType.values()
+                : MethodReference.firstSentence(byType.values()
                         .iterator()
                         .next()
                         .getAnnotation(Doc.class)
                         .value());
-        return new Entry(name, paper.purpose(), "%s%s [%s]".formatted(types, summary, paper.citation()));
+        MethodStatus status = paper.experimental().contains(name) ? MethodStatus.EXPERIMENTAL : MethodStatus.STANDARD;
+        return new Entry(
+                name,
+                paper.purpose(),
+                status,
+                "%s%s%s [%s]".formatted(types, label(status), summary, paper.citation()));
     }
 
-    /** Returns a text up to its first full stop. */
-    static String firstSentence(String text) {
-        return text.split("(?<=[.]) ", 2)[0];
+    private static String label(MethodStatus status) {
+        return status == MethodStatus.EXPERIMENTAL ? "(experimental) " : "";
     }
 }

@@ -22,6 +22,9 @@ public record Paper(
         @Doc("Methods and components that implement it. The first is its main name.")
         List<String> names,
 
+        @Later @Default("[]") @Doc("The components among its names that are experimental. A method has its own status.")
+        List<String> experimental,
+
         @Doc("What it does, in one sentence.") String summary,
 
         @Doc("How the implementation differs from the paper.")
@@ -35,10 +38,12 @@ public record Paper(
         @Later @Default("\"\"") @Doc("Page with the figures, relative to docs/; empty if it is not measured.")
         String results) {
 
-    /** Checks that it has a name. */
+    /** Checks its names. */
     public Paper {
         Check.that(!names.isEmpty(), "names", "[]", "must have at least one name");
+        Check.that(names.containsAll(experimental), "experimental", experimental, "must be among names");
         names = List.copyOf(names);
+        experimental = List.copyOf(experimental);
     }
 
     /**

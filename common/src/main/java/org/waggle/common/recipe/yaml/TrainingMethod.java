@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.failure.RunException;
+import org.waggle.common.recipe.MethodStatus;
 import org.waggle.common.recipe.Purpose;
 import org.waggle.common.spi.ComponentRegistry;
 
@@ -15,9 +16,11 @@ import org.waggle.common.spi.ComponentRegistry;
  * @param about one-sentence description
  * @param paper citation
  * @param purpose its group in listings; if empty, that of the {@code Paper} that names it
+ * @param status how established it is
  * @param keys the phase's non-default keys, as YAML
  */
-public record TrainingMethod(String name, String about, String paper, Optional<Purpose> purpose, String keys) {
+public record TrainingMethod(
+        String name, String about, String paper, Optional<Purpose> purpose, MethodStatus status, String keys) {
     /** The methods of all plugins, by name. */
     public static SortedMap<String, TrainingMethod> of(ComponentRegistry registry) {
         SortedMap<String, TrainingMethod> methods = new TreeMap<>();
@@ -31,8 +34,11 @@ public record TrainingMethod(String name, String about, String paper, Optional<P
         YamlNode keys = YamlPath.child(root, "keys").orElseThrow(() -> missing(name, "keys"));
         Optional<Purpose> purpose = YamlPath.child(root, "purpose")
                 .map(value -> (Purpose) ScalarReader.read(Purpose.class, value, "purpose"));
+        MethodStatus status = YamlPath.child(root, "status")
+                .map(value -> (MethodStatus) ScalarReader.read(MethodStatus.class, value, "status"))
+                .orElse(MethodStatus.STANDARD);
         return new TrainingMethod(
-                name, text(root, name, "about"), text(root, name, "paper"), purpose, YamlText.of(keys));
+                name, text(root, name, "about"), text(root, name, "paper"), purpose, status, YamlText.of(keys));
     }
 
     private static String text(YamlNode root, String name, String key) {

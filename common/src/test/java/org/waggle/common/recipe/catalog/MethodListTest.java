@@ -14,9 +14,33 @@ class MethodListTest {
     }
 
     @Test
+    void recommendedMethodsLeadAndExperimentalOnesEndTheirGroup() {
+        List<TrainingMethod> methods =
+                List.of(method("a", "status: experimental,"), method("b", ""), method("c", "status: recommended,"));
+
+        assertThat(new MethodList(methods, List.of(), new TreeMap<>()).text().lines())
+                .startsWith(
+                        "Start here:",
+                        "c  Trains. [P]",
+                        "",
+                        "Other methods:",
+                        "b  Trains. [P]",
+                        "a  (experimental) Trains. [P]");
+    }
+
+    @Test
     void aMethodHasItsOwnPurposeOrItsPapersOrIsListedLast() {
-        Paper paper =
-                new Paper("T", "1.2", Purpose.SEARCH, List.of("s", "b", "c"), "Samples.", "None.", "run", "Works.", "");
+        Paper paper = new Paper(
+                "T",
+                "1.2",
+                Purpose.SEARCH,
+                List.of("s", "b", "c"),
+                List.of("s"),
+                "Samples.",
+                "None.",
+                "run",
+                "Works.",
+                "");
         List<TrainingMethod> methods = List.of(method("a", ""), method("b", ""), method("c", "purpose: agents,"));
 
         assertThat(new MethodList(methods, List.of(paper), new TreeMap<>())
@@ -28,7 +52,7 @@ class MethodListTest {
                         "c  Trains. [P]",
                         "Search at inference time:",
                         "b  Trains. [P]",
-                        "s  (command) Samples. [T, arXiv:1.2]",
+                        "s  (command) (experimental) Samples. [T, arXiv:1.2]",
                         "Other methods:",
                         "a  Trains. [P]");
     }

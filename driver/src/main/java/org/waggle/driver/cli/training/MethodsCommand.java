@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists the methods by purpose, each with a summary and its paper.",
             "Use a training method's name as the type of a recipe phase; any of its keys can",
-            "be overridden. A component, such as a sampler, has its type in parentheses."
+            "be overridden. A component, such as a sampler, has its type in parentheses.",
+            "The most common methods come first. Experimental ones implement a single paper."
         },
         footer = {"", "Examples:", "  waggle methods", "  waggle methods dapo", "  waggle methods par"})
 public final class MethodsCommand implements Callable<Integer> {

@@ -3,6 +3,7 @@ about: >-
   sampling more prompts, up to the limit set by problems.
 paper: DAPO, arXiv:2503.14476
 purpose: policy-optimization
+status: recommended
 keys:
   type: rl
   problems: 96

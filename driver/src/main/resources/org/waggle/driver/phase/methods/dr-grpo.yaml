@@ -3,6 +3,7 @@ about: >-
   normalized by the maximum completion length.
 paper: Understanding R1-Zero-Like Training, arXiv:2503.20783
 purpose: policy-optimization
+status: recommended
 keys:
   type: rl
   advantage: {type: group-mean, divide-by-std: none}

@@ -4,5 +4,6 @@ about: >-
   a sequence-level mean and a KL coefficient of 0.04.
 paper: DeepSeekMath, arXiv:2402.03300
 purpose: policy-optimization
+status: recommended
 keys:
   type: rl

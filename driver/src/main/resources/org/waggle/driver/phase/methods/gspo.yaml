@@ -3,6 +3,7 @@ about: >-
   for long completions and mixture-of-experts models.
 paper: Group Sequence Policy Optimization, arXiv:2507.18071
 purpose: policy-optimization
+status: recommended
 keys:
   type: rl
   mini-batches: 4

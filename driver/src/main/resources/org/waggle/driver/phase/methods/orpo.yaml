@@ -3,6 +3,7 @@ about: >-
   rejected one, without a reference model.
 paper: ORPO, arXiv:2403.07691
 purpose: preference-optimization
+status: recommended
 keys:
   type: pairs
   objective: orpo

@@ -3,6 +3,7 @@ about: >-
   head on the policy as the critic.
 paper: Proximal Policy Optimization, arXiv:1707.06347
 purpose: policy-optimization
+status: recommended
 keys:
   type: rl
   problems: 256

@@ -3,6 +3,7 @@ about: >-
   result in a reward of type model.
 paper: InstructGPT, arXiv:2203.02155
 purpose: reward-modeling
+status: recommended
 keys:
   type: pairs
   objective: bradley-terry

@@ -3,6 +3,7 @@ about: >-
   without a reference model.
 paper: SimPO, arXiv:2405.14734
 purpose: preference-optimization
+status: recommended
 keys:
   type: pairs
   objective: simpo

@@ -3,6 +3,7 @@ about: >-
   policy's solutions with the expert turns that made them possible, and recoveries from the expert's errors. Other
   expert turns are masked.
 paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
+status: experimental
 keys:
   type: sft
   task:

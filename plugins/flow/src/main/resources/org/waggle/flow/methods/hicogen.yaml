@@ -2,6 +2,7 @@ about: >-
   Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels. You
   provide the channels of each level.
 paper: HiCoGen, arXiv:2511.19965
+status: experimental
 keys:
   type: rl
   allocator: 16

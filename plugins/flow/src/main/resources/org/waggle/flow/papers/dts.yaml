@@ -3,6 +3,7 @@ title: >-
 arxiv: "2506.20701"
 purpose: diffusion
 names: [dts]
+experimental: [dts]
 summary: Grows a tree of denoising paths with soft values, and samples or searches it.
 deviations: Only continuous diffusion and flow models are supported, not text diffusion.
 command: |-

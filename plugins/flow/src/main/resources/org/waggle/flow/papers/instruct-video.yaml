@@ -3,6 +3,7 @@ title: >-
 arxiv: "2312.12490"
 purpose: diffusion
 names: [instruct-video, frames]
+experimental: [frames]
 summary: Fine-tunes on a differentiable reward by editing real clips, and scores sampled frames.
 deviations: A video is gray frames in the channels of an image model.
 command: >-

@@ -3,6 +3,7 @@ title: >-
 arxiv: "2406.04312"
 purpose: diffusion
 names: [reno]
+experimental: [reno]
 summary: Optimizes the initial noise by gradient ascent on differentiable rewards.
 deviations: It also accepts several denoising steps. The paper's human-preference reward models are not built in.
 command: |-

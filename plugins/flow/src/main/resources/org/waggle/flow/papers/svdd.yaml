@@ -2,6 +2,7 @@ title: Derivative-Free Guidance in Continuous and Discrete Diffusion Models with
 arxiv: "2408.08252"
 purpose: diffusion
 names: [svdd]
+experimental: [svdd]
 summary: Keeps one of several candidates at each denoising step, by the reward of its clean estimate.
 deviations: Only the posterior-mean form on continuous models is implemented, without a learned value function.
 command: |-

@@ -2,6 +2,7 @@ about: >-
   Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which its members
   disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
 paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
+status: experimental
 keys:
   type: pairs
   objective: {type: bradley-terry, heads: 8}

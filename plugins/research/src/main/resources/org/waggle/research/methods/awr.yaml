@@ -3,6 +3,7 @@ about: >-
   reward.
 paper: Advantage-Weighted Regression, arXiv:1910.00177
 purpose: policy-optimization
+status: experimental
 keys:
   type: rl
   advantage: exponential

@@ -2,6 +2,7 @@ about: >-
   SFT of an LLM judge on generated critiques and rubrics. Reads those that a critiques, open-rubrics or process-judge
   reward kept in the latest phase with such a reward.
 paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
+status: experimental
 keys:
   type: sft
   optimizer: {learning-rate: auto 5e-6}

@@ -2,6 +2,7 @@ about: >-
   Trains a reward model to predict whether an LLM judge's critique is correct (SPCT). Reads the critiques of the latest
   phase with a critiques reward. Use the result in a reward of type meta-votes.
 paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
+status: experimental
 keys:
   type: labelled
   task:

@@ -2,6 +2,7 @@ about: >-
   Adapts a reward model to a policy's completions without new labels (MetaRM). Requires a score phase on labelled pairs,
   and a sample phase of the policy, whose completions it pairs up.
 paper: "Secrets of RLHF in Large Language Models Part II: Reward Modeling, arXiv:2401.06080"
+status: experimental
 keys:
   type: pairs
   objective: meta-rm

@@ -3,6 +3,7 @@ about: >-
   labels to prefer a completion from the same policy. Requires a sample phase for each policy of the pool; fine-tune on
   labelled pairs afterwards.
 paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.05197
+status: experimental
 keys:
   type: pairs
   objective: bradley-terry

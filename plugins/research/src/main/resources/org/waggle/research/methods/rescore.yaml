@@ -2,6 +2,7 @@ about: >-
   Scores the completions of the first sample phase again, so that the current judge rates the past completions of
   temporal-self-rewarding. Set steps times problems to their number.
 paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
+status: experimental
 keys:
   type: rl
   steps: 1

@@ -3,6 +3,7 @@ about: >-
   token's reward. The coefficient suits a reward of 10 for a correct answer; advantage.initial-critic starts the critic
   from a reward model.
 paper: TÜLU 3, arXiv:2411.15124
+status: experimental
 keys:
   type: rl
   problems: 224

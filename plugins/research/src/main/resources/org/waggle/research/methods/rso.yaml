@@ -3,6 +3,7 @@ about: >-
   policy, and runs DPO on the 4 resulting pairs. For the paper's offline setting, train on the recorded completions of a
   sample phase.
 paper: Statistical Rejection Sampling Improves Preference Optimization, arXiv:2309.06657
+status: experimental
 keys:
   type: rl
   allocator: 64

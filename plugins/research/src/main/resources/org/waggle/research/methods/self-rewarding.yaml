@@ -3,6 +3,7 @@ about: >-
   sample phase; repeat both phases with rounds.
 paper: Self-Rewarding Language Models, arXiv:2401.10020
 purpose: self-improvement
+status: experimental
 keys:
   type: pairs
   task:

@@ -2,6 +2,7 @@ about: >-
   Online DPO with an exploration bonus (SELM). Lowers the likelihood of the policy's typical completion. One step is one
   iteration of the paper, with 160 updates; lower mini-batches if you lower problems.
 paper: Self-Exploring Language Models, arXiv:2405.19332
+status: experimental
 keys:
   type: rl
   steps: 3

@@ -2,6 +2,7 @@ about: >-
   Co-trains the policy as its own LLM judge (SPARK). The policy learns to judge its latest completions, labelled by
   their rewards. Alternate it with an RL phase in rounds.
 paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
+status: experimental
 keys:
   type: rl
   steps: 1

@@ -2,6 +2,7 @@ about: >-
   Co-trains the policy to compare a correct and an incorrect one of its latest completions (SPARK). The pairwise
   counterpart of spark-coevo; its judge sets compares.
 paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
+status: experimental
 keys:
   type: rl
   steps: 1

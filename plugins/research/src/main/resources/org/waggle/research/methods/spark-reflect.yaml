@@ -2,6 +2,7 @@ about: >-
   Trains the policy with RL to correct its latest incorrect completions (SPARK). Half of the prompts show the whole
   completion, and half its last line. Uses the recipe's rewards.
 paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
+status: experimental
 keys:
   type: rl
   steps: 1

@@ -2,6 +2,7 @@ about: >-
   Trains a process reward model without ground truth. Step labels are the majority votes of an LLM judge, read from an
   earlier phase's reward named votes.
 paper: Stepwise Process-Aware Rewards for Reference-Free RL, arXiv:2512.03244
+status: experimental
 keys:
   type: labelled
   task:

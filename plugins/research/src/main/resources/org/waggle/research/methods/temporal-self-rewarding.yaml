@@ -3,6 +3,7 @@ about: >-
   phase; a rescore phase updates the first one's scores. Chosen is the best of the latest, or of a look-ahead copy
   sampled in a phase named future.
 paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
+status: experimental
 keys:
   type: pairs
   task:

@@ -3,6 +3,7 @@ about: >-
   earlier sample and score phases, of any model. The best is chosen, and an arbitrary worse one is rejected.
 paper: TÜLU 3, arXiv:2411.15124
 purpose: preference-optimization
+status: experimental
 keys:
   type: pairs
   objective: {type: dpo, beta: 5, length-normalized: true}

@@ -3,6 +3,7 @@ about: >-
   phases with a reward named right. For a judge that reasons, set rewards to both right and the paper's format reward,
   format-tags: a phase's rewards replace these.
 paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
+status: experimental
 keys:
   type: rl
   allocator: 8

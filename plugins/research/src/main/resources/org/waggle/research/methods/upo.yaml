@@ -3,6 +3,7 @@ about: >-
   ensemble. Trains mostly on the pairs that the ensemble is certain of, smooths labels by uncertainty, and mixes in the
   labelled pairs of any earlier score phase.
 paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization, arXiv:2409.11212
+status: experimental
 keys:
   type: pairs
   objective: {type: dpo, nll-coefficient: 0.1}

@@ -3,6 +3,7 @@ title: >-
 arxiv: "2510.03199"
 purpose: reward-hacking
 names: [best-of-majority]
+experimental: [best-of-majority]
 summary: Selects by reward among the answers that are frequent enough.
 deviations: >-
   An answer's reward is the highest among its completions, which the paper leaves open. It is an evaluator, not a

@@ -3,6 +3,7 @@ title: >-
 arxiv: "2505.15810"
 purpose: agents
 names: [gui-g1, grounding]
+experimental: [grounding]
 summary: GRPO for locating boxes, with a reward that constrains their size, and difficulty weights.
 deviations: Screens are grids of characters, as image inputs are not supported.
 command: ./waggle compare recipes/arms/gui-g1.yaml

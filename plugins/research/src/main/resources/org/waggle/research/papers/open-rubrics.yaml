@@ -3,6 +3,7 @@ title: >-
 arxiv: "2510.07743"
 purpose: llm-judges
 names: [open-rubrics, judge-sft]
+experimental: [open-rubrics]
 summary: >-
   Derives rubrics by contrasting preference pairs, keeps those that recover the label, and trains a judge to write and
   apply them.

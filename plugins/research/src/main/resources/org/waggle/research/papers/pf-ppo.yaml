@@ -2,6 +2,7 @@ title: Policy Filtration in RLHF to Fine-Tune LLM for Code Generation
 arxiv: "2409.06957"
 purpose: reward-hacking
 names: [pf-ppo, pf-ppo-critic, policy-filtration]
+experimental: [policy-filtration]
 summary: Trains on the completions whose rewards are most reliable, with a filter chosen by R².
 deviations: >-
   Only pf-ppo-critic has the paper's critic; pf-ppo uses group-relative advantages. The power filter centres rewards on

@@ -2,6 +2,7 @@ title: Making RL with Preference-based Feedback Efficient via Randomization
 arxiv: "2310.14554"
 purpose: reward-modeling
 names: [pr-lsvi, active-reward-model]
+experimental: [pr-lsvi]
 summary: Explores with a reward sampled from the posterior, and requests labels only where such samples disagree.
 deviations: >-
   The features are a frozen reward model's last hidden state, and the phase's policy gradient replaces value iteration

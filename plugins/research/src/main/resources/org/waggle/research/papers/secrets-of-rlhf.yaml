@@ -3,6 +3,7 @@ title: >-
 arxiv: "2401.06080"
 purpose: reward-modeling
 names: [meta-rm, contrastive, ensemble, curate]
+experimental: [contrastive]
 summary: >-
   Corrects labels by their strength under an ensemble, and adds a contrastive loss and meta-learning (MetaRM).
 deviations: >-

@@ -3,6 +3,7 @@ title: >-
 arxiv: "2512.03244"
 purpose: llm-judges
 names: [spark-stepwise, process-judge, judge-sft, single-answer]
+experimental: [process-judge, single-answer]
 summary: >-
   Labels steps by a verifier's majority vote, trains a process reward model on them, and gates its reward by format.
 deviations: >-

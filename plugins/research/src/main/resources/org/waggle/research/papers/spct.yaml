@@ -2,6 +2,7 @@ title: Inference-Time Scaling for Generalist Reward Modeling
 arxiv: "2504.02495"
 purpose: llm-judges
 names: [spct, critiques, judge-sft, meta-reward-model, meta-votes]
+experimental: [critiques, meta-votes]
 summary: >-
   Trains a judge to write principles and critiques, then averages several votes, filtered by a meta reward model.
 deviations: >-

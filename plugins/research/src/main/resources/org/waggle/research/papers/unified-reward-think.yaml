@@ -2,6 +2,7 @@ title: Unified Multimodal Chain-of-Thought Reward Model through Reinforcement Fi
 arxiv: "2505.03318"
 purpose: llm-judges
 names: [unified-reward-think, critiques, judge-sft]
+experimental: [critiques]
 summary: >-
   Teaches a judge to reason by a cold start and rejection sampling, then runs GRPO with a format reward on its errors.
 deviations: >-

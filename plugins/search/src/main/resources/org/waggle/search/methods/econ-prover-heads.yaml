@@ -2,6 +2,7 @@ about: >-
   GRPO that specializes each prefix of the sampler econ-prover, for diverse parallel samples (EconProver). Half of a
   prefix's prompts are of one difficulty, as the preceding sample phase measures it, and half are of any.
 paper: EconProver, arXiv:2509.12603
+status: experimental
 keys:
   type: rl
   sampler: {type: econ-prover, column: difficulty}

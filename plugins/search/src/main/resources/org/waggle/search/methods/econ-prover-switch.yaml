@@ -2,6 +2,7 @@ about: >-
   DPO that teaches the policy to reason only where it must (EconProver). The preceding sample phase needs the sampler
   econ-prover with two shown prefixes, the direct mode's first. A reward of at least 1 counts as solved.
 paper: EconProver, arXiv:2509.12603
+status: experimental
 keys:
   type: pairs
   task:

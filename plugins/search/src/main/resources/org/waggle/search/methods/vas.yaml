@@ -2,6 +2,7 @@ about: >-
   Trains the value model of value-augmented sampling (VAS) on the preceding sample phase, whose rewards it scales to
   [0, 1]. Use the result in a reward of type value, with the sampler vas.
 paper: Value Augmented Sampling, arXiv:2405.06639
+status: experimental
 keys:
   type: labelled
   objective: lambda-return

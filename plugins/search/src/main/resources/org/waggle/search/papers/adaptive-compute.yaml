@@ -2,6 +2,7 @@ title: "Adaptive Inference-Time Compute: LLMs Can Predict if They Can Do Better,
 arxiv: "2410.02725"
 purpose: search
 names: [adaptive-compute, self-evaluation-examples]
+experimental: [self-evaluation-examples]
 summary: The policy predicts by one token whether starting over would help, and so stops or prunes its own sampling.
 deviations: The examples are sampled online, and each label compares two samples by the recipe's reward.
 command: ./waggle train recipes/testbeds/self-evaluation.yaml

@@ -2,6 +2,7 @@ title: Accelerating LLM Reasoning via Early Rejection with Partial Reward Modeli
 arxiv: "2508.01969"
 purpose: search
 names: [early-rejection]
+experimental: [early-rejection]
 summary: Beam search over reasoning steps that rejects candidates after the first tokens of a step.
 deviations: The reward scores a partial step as it stands, without a step marker. Only max-tokens limits steps and rounds.
 command: |-

@@ -2,6 +2,7 @@ title: "EconProver: Towards More Economical Test-Time Scaling for Automated Theo
 arxiv: "2509.12603"
 purpose: search
 names: [econ-prover, econ-prover-switch, econ-prover-heads]
+experimental: [econ-prover]
 summary: Reasons only where a direct answer fails, and spreads parallel samples over prefixes trained by difficulty.
 deviations: >-
   Heads are text prefixes of one policy trained by GRPO, not soft prompts on a frozen model trained by PPO. The switch

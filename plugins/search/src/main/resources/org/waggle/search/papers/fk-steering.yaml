@@ -2,6 +2,7 @@ title: A General Framework for Inference-time Scaling and Steering of Diffusion 
 arxiv: "2501.06848"
 purpose: search
 names: [fk-steering]
+experimental: [fk-steering]
 summary: Resamples particles by their intermediate rewards, for diffusion models and for text.
 deviations: >-
   Text comes from an autoregressive model and is scored as it stands, where the paper has a text diffusion model. Weights

@@ -2,6 +2,7 @@ title: Reinforced Preference Optimization for Recommendation
 arxiv: "2510.12211"
 purpose: search
 names: [rere, label-beams, labels, ranking]
+experimental: [label-beams, ranking]
 summary: GRPO on the distinct items of a constrained beam search, with a penalty for highly ranked wrong ones.
 deviations: >-
   The loss uses the unconstrained policy's log-probabilities. There is no dynamic sampling and no semantic or collaborative

@@ -3,6 +3,7 @@ title: >-
 arxiv: "2504.13958"
 purpose: agents
 names: [tool-rl, tool-calls]
+experimental: [tool-calls]
 summary: GRPO with partial credit for the format, names and values of tool calls.
 deviations: The reward is rescaled to [0, 1], and the schedule of the format's weight is not the paper's.
 command: ./waggle compare recipes/arms/tool-rl.yaml

@@ -1,4 +1,4 @@
-package org.waggle.integration;
+package org.waggle.integration.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,12 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.waggle.common.recipe.PaperReference;
 import org.waggle.common.recipe.catalog.MethodReference;
 import org.waggle.common.recipe.catalog.Paper;
 import org.waggle.common.spi.ComponentRegistry;
-import org.waggle.driver.phase.PhasePlugin;
-import org.waggle.executor.BuiltinPlugin;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 /**
  * Checks the papers of all plugins. Fails when docs/reference/papers.md is stale; with {@code -Dwaggle.docs.write=true}
@@ -23,7 +21,7 @@ import org.waggle.executor.BuiltinPlugin;
  */
 class PapersTest {
     private static final Path ROOT = Path.of("..");
-    private static final ComponentRegistry COMPONENTS = ComponentRegistry.of(new BuiltinPlugin(), new PhasePlugin());
+    private static final ComponentRegistry COMPONENTS = ShippedRecipe.REGISTRY;
     private static final List<Paper> PAPERS = Paper.of(COMPONENTS);
     private static final MethodReference REFERENCE = new MethodReference(COMPONENTS);
 

@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.Setting;
 import org.waggle.common.recipe.yaml.RecipeKeys;
 import org.waggle.common.recipe.yaml.RecipeWriter;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 /** Common settings reach the right recipe keys, whatever components a method has. */
 class SettingTest {

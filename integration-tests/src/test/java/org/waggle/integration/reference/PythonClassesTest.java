@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 /** Fails when the generated Python classes are stale; with {@code -Dwaggle.docs.write=true} it writes them first. */
 class PythonClassesTest {

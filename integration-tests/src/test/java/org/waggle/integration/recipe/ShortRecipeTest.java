@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +17,7 @@ import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.ReferenceRecipe;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.driver.phase.Reinforcement;
+import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.advantage.GroupMean;
 import org.waggle.executor.advantage.GroupMean.Deviation;
 import org.waggle.executor.allocator.DynamicSampling;

@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.waggle.common.recipe.resolve.JobRecipes;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.common.recipe.resolve.ResolutionContext;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 /** Validates every YAML example in the training guides, without models, data or Spark. */
 class GuideExamplesTest {

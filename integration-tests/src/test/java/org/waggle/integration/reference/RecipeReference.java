@@ -1,4 +1,4 @@
-package org.waggle.common.recipe;
+package org.waggle.integration.reference;
 
 import static java.util.stream.Collectors.joining;
 
@@ -18,13 +18,15 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.waggle.common.data.Doc;
+import org.waggle.common.recipe.Names;
+import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.spi.Job;
 
 /** Generates the Markdown reference of all recipe keys in {@code docs/reference/}. */
-public final class RecipeReference {
+final class RecipeReference {
     private static final String INDEX = "recipe.md";
 
     private final RecipeSchema schema;
@@ -40,7 +42,7 @@ public final class RecipeReference {
      *
      * @throws IllegalStateException if a component or a key has no {@link Doc}
      */
-    public static SortedMap<String, String> pages(ComponentRegistry registry) {
+    static SortedMap<String, String> pages(ComponentRegistry registry) {
         return new RecipeReference(new RecipeSchema(registry)).generate();
     }
 

@@ -1,4 +1,4 @@
-package org.waggle.common.recipe;
+package org.waggle.integration.reference;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.waggle.common.recipe.catalog.Paper;
 
 /** Generates the page {@code docs/reference/papers.md}. */
-public final class PaperReference {
+final class PaperReference {
     private static final String INTRODUCTION = """
         # Papers
 
@@ -32,7 +32,7 @@ public final class PaperReference {
     private PaperReference() {}
 
     /** Returns the Markdown page: a table for each purpose, with a row for each paper. */
-    public static String markdown(List<Paper> papers) {
+    static String markdown(List<Paper> papers) {
         StringBuilder text = new StringBuilder(INTRODUCTION);
         papers.stream()
                 .collect(groupingBy(Paper::purpose, TreeMap::new, toList()))

@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,7 @@ import org.waggle.driver.hint.Hints;
 import org.waggle.driver.metrics.MetricsLine;
 import org.waggle.driver.phase.Reinforcement;
 import org.waggle.driver.phase.RewardHacking;
+import org.waggle.driver.recipe.ShippedRecipe;
 import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.objective.ActorCritic;
 import org.waggle.executor.objective.ClippedRatio;

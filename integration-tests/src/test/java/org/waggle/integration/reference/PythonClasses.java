@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.reference;
 
 import java.util.ArrayList;
 import java.util.List;

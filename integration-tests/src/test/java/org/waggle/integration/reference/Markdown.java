@@ -1,4 +1,4 @@
-package org.waggle.common.recipe;
+package org.waggle.integration.reference;
 
 import static java.util.stream.Collectors.joining;
 
@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.stream.Stream;
 
 /** Formatting shared by the generated reference pages. */
-public final class Markdown {
+final class Markdown {
     private Markdown() {}
 
     /** Wraps text at 120 columns, never before a character that would start a list, quote or heading. */
-    public static String paragraph(String text) {
+    static String paragraph(String text) {
         return text.replaceAll("(.{1,120})(?:$| (?![-+*>#\\d]))", "$1\n");
     }
 

@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +20,7 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.FailureKind;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.driver.recipe.ShippedRecipe;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 

@@ -1,4 +1,4 @@
-package org.waggle.common.recipe;
+package org.waggle.integration.reference;
 
 import java.util.Arrays;
 import java.util.Locale;

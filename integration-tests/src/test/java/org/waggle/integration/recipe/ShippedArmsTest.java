@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,7 @@ import org.waggle.common.recipe.resolve.JobRecipes;
 import org.waggle.common.recipe.resolve.RecipeReader;
 import org.waggle.driver.compare.Arm;
 import org.waggle.driver.compare.ArmsFile;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 class ShippedArmsTest {
     private static final Path FOLDER = ShippedRecipe.FOLDER.resolve("arms");

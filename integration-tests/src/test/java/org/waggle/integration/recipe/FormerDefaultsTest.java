@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.resolve.FormerDefaults;
 import org.waggle.common.recipe.resolve.RecipeReader;
+import org.waggle.driver.recipe.ShippedRecipe;
 
 class FormerDefaultsTest {
     private static final String LIMITS =

@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.waggle.driver.cli;
+package org.waggle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.driver.cli.Main;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
+/** Checks the help of all commands, including those of plugins. */
 class HelpTest {
     private static final int WIDTH = 80;
 

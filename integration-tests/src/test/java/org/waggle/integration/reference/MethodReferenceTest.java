@@ -1,4 +1,4 @@
-package org.waggle.driver.recipe;
+package org.waggle.integration.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,8 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.waggle.common.recipe.MethodStatus;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.recipe.catalog.MethodReference;
+import org.waggle.common.recipe.yaml.TrainingMethod;
+import org.waggle.common.spi.ComponentRegistry;
+import org.waggle.driver.recipe.ShippedRecipe;
+import org.waggle.research.ResearchPlugin;
 
 /** Fails when docs/reference/methods.md is stale; with {@code -Dwaggle.docs.write=true} it writes the file first. */
 class MethodReferenceTest {
@@ -41,9 +46,9 @@ class MethodReferenceTest {
     @Test
     void theDocumentHasTheMethodsOfToday() throws IOException {
         if (Boolean.getBoolean("waggle.docs.write")) {
-            Files.writeString(DOCUMENT, REFERENCE.markdown());
+            Files.writeString(DOCUMENT, MethodsPage.markdown(ShippedRecipe.REGISTRY));
         }
-        assertThat(Files.readString(DOCUMENT)).isEqualTo(REFERENCE.markdown());
+        assertThat(Files.readString(DOCUMENT)).isEqualTo(MethodsPage.markdown(ShippedRecipe.REGISTRY));
     }
 
     @ParameterizedTest
@@ -62,6 +67,30 @@ class MethodReferenceTest {
 
     static List<String> methods() {
         return List.copyOf(ShippedRecipe.REGISTRY.methods().keySet());
+    }
+
+    @Test
+    void theListLeadsWithADozenMethods() {
+        assertThat(REFERENCE
+                        .list()
+                        .lines()
+                        .skip(1)
+                        .takeWhile(line -> !line.isEmpty())
+                        .map(line -> line.split(" ", 2)[0]))
+                .hasSize(12)
+                .contains("sft", "dpo", "grpo", "ppo", "reward-model");
+    }
+
+    @Test
+    void everyResearchMethodIsExperimental() {
+        ComponentRegistry research = new ComponentRegistry().addMethods(ResearchPlugin.class);
+
+        assertThat(TrainingMethod.of(research).values())
+                .isNotEmpty()
+                .allMatch(method -> method.status() == MethodStatus.EXPERIMENTAL);
+        assertThat(REFERENCE.page("gvm")).endsWith("The method gvm is experimental.\n");
+        assertThat(REFERENCE.page("par")).endsWith("The component par is experimental.\n");
+        assertThat(REFERENCE.page("ensemble")).doesNotContain("experimental");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.waggle.driver.check;
+package org.waggle.integration.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,7 @@ import org.waggle.common.recipe.ModelRecipe;
 import org.waggle.common.recipe.Recipe;
 import org.waggle.common.spi.Allocator;
 import org.waggle.common.storage.Storage;
+import org.waggle.driver.check.RunPlan;
 import org.waggle.driver.memory.PlacedRun;
 import org.waggle.driver.memory.RunMemory;
 import org.waggle.driver.recipe.ShippedRecipe;
