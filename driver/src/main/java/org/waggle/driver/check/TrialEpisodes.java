@@ -133,13 +133,13 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
     /** Spreads the episodes over as many problems as there are, so that tools get different arguments. */
     private List<Sampler.Request> requests(PhaseExamples phase, OpenPolicy policy) {
         int episodes = count.orElse(SHORT_EPISODES);
-        int problems = (int) Math.min(episodes, phase.task().<Long>ask("its size", task -> task.size(Split.TRAIN)));
+        int problems = (int) Math.min(episodes, phase.task().<Long>call("its size", task -> task.size(Split.TRAIN)));
         // An episode's prompt comes from its opening.
         int[] placeholder = {policy.tokenizer().endOfSequence()};
         return IntStream.range(0, problems)
                 .mapToObj(index -> new Sampler.Request(
                         phase.task()
-                                .ask(
+                                .call(
                                         "training problem " + index,
                                         task -> task.problem(phase.seed(), Split.TRAIN, index)),
                         placeholder,

@@ -95,7 +95,7 @@ public final class JobRun {
         checkpoints.store().deleteAfter(finished);
         table().deleteAfter(finished);
         if (finished > 0) {
-            console.say("resuming after step " + finished);
+            console.info("resuming after step " + finished);
         }
         Map<String, PythonCode> python = stored.read(recipe);
         JobRecipe prepared =
@@ -111,8 +111,8 @@ public final class JobRun {
         }
         List<MetricsLine> lines = Reports.lines(storage, folder);
         Reports.write(storage, folder, lines);
-        console.say("evaluations  " + Storage.shown(folder.evaluations()));
-        console.say(
+        console.info("evaluations  " + Storage.shown(folder.evaluations()));
+        console.info(
                 "state        " + Storage.shown(checkpoints.file(recipe.job().steps())));
         return lines;
     }
@@ -143,7 +143,7 @@ public final class JobRun {
             checkpoints.save(step, line.updates(), session.state());
         }
         if (step == steps || step % Math.max(1, steps / PRINTED_STEPS) == 0) {
-            console.say(line.numbers().entrySet().stream()
+            console.info(line.numbers().entrySet().stream()
                     .map(number -> number.getKey() + " " + NumberText.compact(number.getValue()))
                     .collect(Collectors.joining("  ", "step %d/%d  ".formatted(step, steps), "")));
         }

@@ -7,7 +7,7 @@ import org.waggle.driver.state.Policies;
 
 /**
  * The post-training loop: collect experience with the current policies, take gradient steps on it, and repeat. A
- * phase's {@link ExperienceSource} supplies the experience, from demonstrations or by rollout → shuffle by group →
+ * phase's {@code ExperienceSource} supplies the experience, from demonstrations or by rollout → shuffle by group →
  * score → advantage → select → shuffle to lanes. The loop is the same for any number of nodes.
  */
 public final class TrainingLoop {

@@ -46,7 +46,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     }
 
     /** Returns what is wrong with a recipe's episodes, as far as is known without opening one. */
-    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         if (!recipe.hasEnvironment()
                 && !Components.find(recipe, EnvironmentReward.class).isEmpty()
                 && recipe.phases().stream().noneMatch(PhaseRecipe::replays)) {
@@ -93,7 +93,7 @@ public record EnvironmentCheck(Recipe recipe, Guarded<Environment> environment, 
     public List<String> hints() {
         Seed seed = new Seed(recipe.seed());
         Problem problem = Guarded.of(recipe.task(), recipe.engine().componentTimeoutSeconds())
-                .ask("training problem 0", task -> task.problem(seed, Split.TRAIN, 0));
+                .call("training problem 0", task -> task.problem(seed, Split.TRAIN, 0));
         environment.callWithoutTimeout("before the first episode", it -> {
             it.prepare();
             return true;

@@ -31,8 +31,8 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     private static final int MAX_PROBLEMS = 64;
 
     /** Returns the first error found, if any. */
-    public Optional<DeferredRecipeError> objection() {
-        return uses().stream().map(this::objection).flatMap(Optional::stream).findFirst();
+    public Optional<DeferredRecipeError> findError() {
+        return uses().stream().map(this::findError).flatMap(Optional::stream).findFirst();
     }
 
     /** Returns the length in tokens of the longest of the first training prompts. */
@@ -84,7 +84,7 @@ public record FirstProblems(Recipe recipe, NodeRecipe node, ModelSpec model) {
     }
 
     /** Attributes tokenization errors to the model's recipe key, and all others to the phase or evaluator. */
-    private Optional<DeferredRecipeError> objection(Use use) {
+    private Optional<DeferredRecipeError> findError(Use use) {
         List<Problem> problems = problems(use);
         return refused(vocabulary(), problems, index -> reader().tokens(problems.get(index)))
                 .or(() -> refused(use.key(), problems, index -> reader().validate(problems.get(index))))

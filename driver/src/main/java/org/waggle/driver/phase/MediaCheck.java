@@ -22,7 +22,7 @@ import org.waggle.executor.model.Models;
  */
 public record MediaCheck(Recipe recipe, String mediaType, RunRules rules) {
     /** Returns the first thing in a recipe that does not fit its models. */
-    public static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
         return recipe.parts().stream()
                 .flatMap(part -> Models.ofNodes(part, storage).stream()
                         .flatMap(model ->

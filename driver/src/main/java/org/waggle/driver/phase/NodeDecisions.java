@@ -97,7 +97,7 @@ public record NodeDecisions(
         StepContext context = context(Axis.ALLOCATOR, node);
         StepContext round = context.with(context.seed().at(drawn.size()));
         int problems = shares.get(node).local();
-        return allocator.ask(
+        return allocator.call(
                 about(node),
                 it -> DecisionCheck.allotments(allocator, problems, it.next(problems, drawn, round), about(node)));
     }
@@ -121,7 +121,7 @@ public record NodeDecisions(
 
     private List<Pick> picks(int node, List<GroupSummary> batch) {
         Guarded<Selector> selector = guarded(Axis.SELECTOR, phase.selector());
-        List<Pick> picks = selector.ask(
+        List<Pick> picks = selector.call(
                 about(node),
                 it -> DecisionCheck.picks(
                         selector, batch, it.select(batch, context(Axis.SELECTOR, node)), about(node)));
@@ -221,7 +221,7 @@ public record NodeDecisions(
             case ADVANTAGE -> phase.advantage();
         };
         Guarded<StepComponent> guarded = guarded(axis, component);
-        return guarded.ask(
+        return guarded.call(
                 about(node),
                 it -> DecisionCheck.state(guarded, it.stateAfter(batch, context(axis, node)), about(node)));
     }

@@ -195,7 +195,7 @@ public record PhaseExamples(
     }
 
     private Stream<Long> indices(int count) {
-        long size = task.ask("its size", it -> it.size(Split.TRAIN));
+        long size = task.call("its size", it -> it.size(Split.TRAIN));
         return LongStream.range(0, Math.min(count, size)).boxed();
     }
 

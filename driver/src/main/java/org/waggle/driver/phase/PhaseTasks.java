@@ -41,7 +41,7 @@ public record PhaseTasks(
      * Deletes the snapshots of phases that will start from scratch, unless their row counts were used to plan the
      * steps.
      */
-    public void cut(List<PhaseRecipe> notBegun, Lengths lengths) {
+    public void deleteStaleSnapshots(List<PhaseRecipe> notBegun, Lengths lengths) {
         notBegun.stream()
                 .filter(phase -> phase.hasOwnTask() && !lengths.rows().containsKey(phase.name()))
                 .forEach(phase -> storage.delete(folder.dataOfPhase(phase.name())));

@@ -58,7 +58,7 @@ final class BarDisplay extends ProgressDisplay {
 
     /** Clears the bar's line and prints the text in a single write, so that the redraw thread cannot interleave. */
     @Override
-    public void say(String text) {
+    public void printLine(String text) {
         out.print("\r\033[K" + text + System.lineSeparator());
         bar.refresh();
     }

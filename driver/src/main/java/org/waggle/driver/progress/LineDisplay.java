@@ -13,7 +13,7 @@ final class LineDisplay extends ProgressDisplay {
     }
 
     @Override
-    public void say(String text) {
+    public void printLine(String text) {
         out.println(text);
     }
 

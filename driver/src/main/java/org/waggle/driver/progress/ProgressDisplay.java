@@ -74,11 +74,11 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
                 .map(score -> score.evaluator() + " " + score.text())
                 .toList();
         if (scores.size() > 1) {
-            say("evaluation at step %d: %s".formatted(line.step(), String.join(", ", scores)));
+            printLine("evaluation at step %d: %s".formatted(line.step(), String.join(", ", scores)));
         }
         left.filter(time -> !isLongTold && time.compareTo(LONG) > 0).ifPresent(time -> {
             isLongTold = true;
-            say(isLong(line, time));
+            printLine(isLong(line, time));
         });
     }
 
@@ -93,7 +93,7 @@ public abstract sealed class ProgressDisplay implements AutoCloseable permits Ba
     }
 
     /** Prints a line of text, such as a hint, without garbling the bar. */
-    public abstract void say(String text);
+    public abstract void printLine(String text);
 
     abstract void draw(StepView view);
 

@@ -11,7 +11,7 @@ import org.waggle.driver.progress.ProgressDisplay.Surface;
  */
 public record RunConsole(PrintStream out, Surface surface) {
     /** Prints a line. */
-    public void say(String message) {
+    public void info(String message) {
         out.println(message);
     }
 

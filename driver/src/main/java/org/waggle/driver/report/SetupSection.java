@@ -11,7 +11,7 @@ import org.waggle.driver.chart.Page;
 /**
  * Names a run's models, data and rewards. It reads the recipe as plain keys, so it loads no plugin or user code.
  *
- * @param keys the recipe as {@link RecipeKeys} flattens it
+ * @param keys the recipe as {@code RecipeKeys} flattens it
  */
 record SetupSection(SortedMap<String, String> keys) {
     private static final String SCOPE = "(?:(?:phases|nodes)\\.[^.]+\\.)?";

@@ -46,7 +46,7 @@ public final class ArmRuns implements ArmRunner {
     private final Target target;
     private final Arms arms;
     private final RecipeWriter writer;
-    private final RunConsole screen;
+    private final RunConsole console;
     private final Storage storage;
     private boolean arePrepared;
 
@@ -104,7 +104,7 @@ public final class ArmRuns implements ArmRunner {
         this.target = target;
         this.arms = arms;
         this.writer = writer;
-        this.screen = console;
+        this.console = console;
         this.storage = new Storage(spark.hadoopConfiguration());
     }
 
@@ -115,7 +115,7 @@ public final class ArmRuns implements ArmRunner {
 
     @Override
     public ArmResult run(Arm arm, long seed) {
-        return target.run(arm, seed, screen, COUNT, folder -> startOrResume(arms.recipe(arm, seed), folder));
+        return target.run(arm, seed, console, COUNT, folder -> startOrResume(arms.recipe(arm, seed), folder));
     }
 
     private List<MetricsLine> startOrResume(Recipe given, RunFolder folder) {
@@ -124,7 +124,7 @@ public final class ArmRuns implements ArmRunner {
             branch(given, folder);
         }
         String stored = new String(storage.read(folder.recipe()), StandardCharsets.UTF_8);
-        Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, screen.out()::println);
+        Recipe recipe = FormerDefaults.resuming(given, arms.stored(folder), stored, console.out()::println);
         requireSame(recipe, folder);
         return train(recipe, folder);
     }
@@ -148,7 +148,7 @@ public final class ArmRuns implements ArmRunner {
     }
 
     private List<MetricsLine> train(Recipe recipe, RunFolder folder) {
-        return new TrainingRun(spark, recipe, folder, screen, StopSignal.never())
+        return new TrainingRun(spark, recipe, folder, console, StopSignal.never())
                 .run()
                 .lines();
     }

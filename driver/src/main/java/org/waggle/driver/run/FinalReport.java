@@ -18,7 +18,7 @@ record FinalReport(Recipe recipe, RunFolder folder) {
         Split split = session.context().recipe().task().size(Split.HELD_OUT) > 0 ? Split.HELD_OUT : Split.TRAIN;
         String example = session.context()
                 .task()
-                .ask(
+                .call(
                         "problem 0",
                         it -> it.problem(new Seed(recipe.seed()), split, 0).prompt());
         return new ClosingSummary(

@@ -159,7 +159,7 @@ final class RunCheckpoints {
     }
 
     /** Removes everything after a step from the run folder's ledger and checkpoints. */
-    void cutAfter(int step) {
+    void deleteAfter(int step) {
         lease.check();
         store.deleteAfter(step);
         ledger.deleteAfter(step);
@@ -167,7 +167,7 @@ final class RunCheckpoints {
 
     /** Loads a checkpoint's training state, and deletes all later checkpoints and ledger entries. */
     Policies restore(Manifest manifest) {
-        cutAfter(manifest.step());
+        deleteAfter(manifest.step());
         Path place = store.folder(manifest.step());
         Policies policies = stage.load(
                 place, manifest.updates(), manifest.state().path(MOMENT_UPDATES).asLong());

@@ -149,7 +149,7 @@ final class RunJournal implements Journal {
             save(Manifest::forRecovery);
         }
         clock.read(step.number() - 1);
-        protection.beginStep().ifPresent(display::say);
+        protection.beginStep().ifPresent(display::printLine);
         started = System.nanoTime();
         sums = new WeightedSums();
         versions = new ArrayList<>();
@@ -247,7 +247,7 @@ final class RunJournal implements Journal {
             Optional<Manifest> checkpoint = draft(best);
             numbers.put("time/step", secondsSince(started));
             write(line());
-            earlyStop.ifPresent(display::say);
+            earlyStop.ifPresent(display::printLine);
             checkpoint.ifPresent(draft -> checkpoints.publish(draft, best, lengths));
             unsaved = checkpoint.isPresent()
                     ? null
@@ -364,7 +364,7 @@ final class RunJournal implements Journal {
         trackers.show(complete);
         LatestMetrics.ofThisProcess().show(complete);
         display.show(complete);
-        begun.forEach(hint -> display.say("hint: " + hint));
+        begun.forEach(hint -> display.printLine("hint: " + hint));
     }
 
     private static double secondsSince(long start) {

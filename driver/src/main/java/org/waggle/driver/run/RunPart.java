@@ -72,7 +72,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
             // Validate each phase's own rewards now, rather than when the phase starts.
             own.phases().stream()
                     .filter(phase -> !phase.rewards().isEmpty())
-                    .forEach(phase -> part.judged(own.of(phase)));
+                    .forEach(phase -> part.withRewardModels(own.of(phase)));
             parts.add(part);
             folders.put(model, new Path(checkpoint.apply(to), model).toString());
             from = to;
@@ -87,7 +87,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
     }
 
     /** Returns {@code other}, a recipe with the same models, with its rewards pointing to the models' folders. */
-    Recipe judged(Recipe other) {
+    Recipe withRewardModels(Recipe other) {
         return withJudges(other, folders, true);
     }
 
@@ -147,7 +147,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
     }
 
     /** Validates offloading, and the models used by rewards as far as they exist before the run. */
-    static Optional<DeferredRecipeError> objection(Recipe recipe, Storage storage) {
+    static Optional<DeferredRecipeError> findError(Recipe recipe, Storage storage) {
 
         try {
             of(recipe, step -> new Path("checkpoint"));

@@ -32,12 +32,12 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
             memory = RunMemory.of(recipe, storage);
         } catch (RunException e) {
             // A run can resume without the files of its finished phases. If it needs them, it fails when it reads them.
-            console.say("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
+            console.info("hint: memory was not planned: " + Secrets.redact(String.valueOf(e.getMessage())));
             return new RunPlacement(recipe, Optional.empty());
         }
         PlacedRun placed = PlacedRun.on(spark, memory);
         new MemoryCheck(placed).requireGpu();
-        new MemoryReport(placed).atStart().forEach(console::say);
+        new MemoryReport(placed).atStart().forEach(console::info);
         return new RunPlacement(placed.recipe(), Optional.of(placed));
     }
 

@@ -132,7 +132,7 @@ record Session(
         clock.close();
         PolicyCache.shared().forget(context.run());
         GradientMemory.free();
-        context.holding().free();
+        context.storageStrategy().free();
         context.code().close();
         context.nodes().destroy();
         context.servers().ifPresent(Fleet::close);

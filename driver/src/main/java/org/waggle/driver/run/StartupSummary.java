@@ -41,8 +41,8 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
      * @param finished number of completed steps
      * @param isNextPart whether this process has just finished the preceding part of the run
      */
-    void say(Session session, int finished, boolean isNextPart) {
-        console.say(size(session, finished, isNextPart));
+    void print(Session session, int finished, boolean isNextPart) {
+        console.info(size(session, finished, isNextPart));
         printPlacement(session);
         checkEnvironment(session.context(), finished);
         showExamples(session, finished);
@@ -85,7 +85,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                                 session.context(),
                                 phase,
                                 opened.node(model.name()).task())
-                        .forEach(console::say);
+                        .forEach(console::info);
             }
         }
     }
@@ -94,7 +94,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         String message =
                 Placement.on(spark.getConf(), session.context().recipe()).describe();
         if (!SparkSessions.isOneProcess(spark.getConf())) {
-            console.say(message);
+            console.info(message);
         }
         storage.replace(folder.placement(), message.getBytes(StandardCharsets.UTF_8));
         hint(storage.weakness(folder.root()));
@@ -103,7 +103,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
                 .orElse(""));
         String gpu = GpuStage.onExecutor(session.context());
         if (!gpu.isEmpty()) {
-            console.say(gpu);
+            console.info(gpu);
         }
         hint(PrecisionStage.onExecutor(session.context()));
     }
@@ -120,7 +120,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
 
     void hint(String warning) {
         if (!warning.isEmpty()) {
-            console.say("hint: " + warning);
+            console.info("hint: " + warning);
         }
     }
 

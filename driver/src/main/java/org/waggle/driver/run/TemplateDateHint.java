@@ -40,7 +40,7 @@ public final class TemplateDateHint {
     private static Optional<String> message(Recipe recipe, ModelSpec model) {
         Problem problem = Guarded.of(
                         recipe.node(model.name()).task(), recipe.engine().componentTimeoutSeconds())
-                .ask("training problem 0", it -> it.problem(new Seed(recipe.seed()), Split.TRAIN, 0));
+                .call("training problem 0", it -> it.problem(new Seed(recipe.seed()), Split.TRAIN, 0));
         Prompts prompts = TokenizerCache.prompts(model);
         if (!prompts.usesDate(problem)) {
             return Optional.empty();

@@ -63,7 +63,7 @@ public final class TrainingRun {
     private final JavaSparkContext spark;
     private final RunFolder folder;
     private final Storage storage;
-    private final RunConsole screen;
+    private final RunConsole console;
     private final StopSignal stop;
     private final ExecutorLosses losses;
     private StepListener listener = StepListener.NONE;
@@ -79,13 +79,13 @@ public final class TrainingRun {
      * @param folder the run's folder, which already holds the recipe
      * @param stop can stop the run early
      */
-    public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole screen, StopSignal stop) {
+    public TrainingRun(JavaSparkContext spark, Recipe recipe, RunFolder folder, RunConsole console, StopSignal stop) {
         this.spark = spark;
         this.recipe = recipe;
         this.placement = new RunPlacement(recipe, Optional.empty());
         this.folder = folder;
         this.storage = new Storage(spark.hadoopConfiguration());
-        this.screen = screen;
+        this.console = console;
         this.stop = stop;
         this.losses = new ExecutorLosses(spark.getConf(), InstantSource.system());
     }
@@ -103,12 +103,12 @@ public final class TrainingRun {
      * @return the first incompatibility found, if any
      * @throws RunException if a model can't be opened
      */
-    public static Optional<DeferredRecipeError> tried(Recipe recipe, Storage storage) {
+    public static Optional<DeferredRecipeError> validate(Recipe recipe, Storage storage) {
         StoredCode.originals(recipe);
         recipe.parts().forEach(part -> Models.ofNodes(part, storage));
-        Optional<DeferredRecipeError> early = MediaCheck.objection(recipe, storage)
-                .or(() -> RunPart.objection(recipe, storage))
-                .or(() -> EnvironmentCheck.objection(recipe, storage));
+        Optional<DeferredRecipeError> early = MediaCheck.findError(recipe, storage)
+                .or(() -> RunPart.findError(recipe, storage))
+                .or(() -> EnvironmentCheck.findError(recipe, storage));
         List<Model> models = Models.ofNodes(recipe, storage);
         if (early.isPresent() || DerivedTask.source(recipe.task()) instanceof RowTask) {
             return early;
@@ -116,7 +116,7 @@ public final class TrainingRun {
         return models.stream()
                 .map(Model::spec)
                 .filter(spec -> !(DerivedTask.source(recipe.node(spec.name()).task()) instanceof RowTask))
-                .flatMap(spec -> new FirstProblems(recipe, recipe.node(spec.name()), spec).objection().stream())
+                .flatMap(spec -> new FirstProblems(recipe, recipe.node(spec.name()), spec).findError().stream())
                 .findFirst();
     }
 
@@ -172,13 +172,13 @@ public final class TrainingRun {
         LatestMetrics.ofThisProcess().clear();
         CheckpointStore store = new CheckpointStore(storage, folder.checkpoints());
         Recovery recovery =
-                new Recovery(spark, screen, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
+                new Recovery(spark, console, Storage.shown(folder.root()), () -> newest(store), this::lastStep, losses);
         Trackers trackers = new Trackers(recipe, folder, storage);
         ResumeHint resume = ResumeHint.of(folder);
         RunEnd end = RunEnd.FAILED;
         try {
             recipe = new RunResources(spark, folder).prepare(recipe, Lengths.of(store), newest(store));
-            placement = RunPlacement.of(spark, recipe, screen);
+            placement = RunPlacement.of(spark, recipe, console);
 
             Finished finished = recovery.run(() -> attempt(lease, store, start, trackers));
             end = RunEnd.FINISHED;
@@ -198,7 +198,7 @@ public final class TrainingRun {
             });
             throw e;
         } finally {
-            trackers.end(end, resume.command(), screen::say);
+            trackers.end(end, resume.command(), console::info);
         }
     }
 
@@ -230,7 +230,7 @@ public final class TrainingRun {
         lengths = RowCounts.of(spark, given, folder, Lengths.ofIntact(store));
         recipe = lengths.resolve(given);
         if (begunAfter < 0) {
-            given.phases().forEach(phase -> RowCounts.line(phase, lengths).ifPresent(screen::say));
+            given.phases().forEach(phase -> RowCounts.line(phase, lengths).ifPresent(console::info));
         }
     }
 
@@ -257,14 +257,14 @@ public final class TrainingRun {
         try (Session session = session(part.recipe())) {
             RunCheckpoints checkpoints =
                     new RunCheckpoints(session.context(), folder, storage, session.checkpoint(), lease, lasting);
-            Manifest manifest = store.latestIntact(screen::warn).orElse(null);
+            Manifest manifest = store.latestIntact(console::warn).orElse(null);
             int finished = manifest == null ? 0 : manifest.step();
             requireSteps(finished);
             begunAfter = begunAfter < 0 ? finished : begunAfter;
-            opening().say(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
+            opening().print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             StateProtection protection = new StateProtection(session.context(), losses);
             List<MetricsLine> lines =
-                    train(session, checkpoints, protection, beginning(part, manifest, session, checkpoints), trackers);
+                    train(session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);
             Reports.write(storage, folder, lines);
             int last = newest(store);
             Effort effort = new Effort(last - begunAfter, Duration.between(start, Instant.now()));
@@ -278,32 +278,32 @@ public final class TrainingRun {
     /**
      * Restores a checkpoint taken within the part, or else starts from the recipe's model or an earlier part's result.
      */
-    private Beginning beginning(
+    private StartingPoint startingPoint(
             RunPart part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
-            return new Beginning(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
+            return new StartingPoint(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
         }
-        checkpoints.cutAfter(part.from());
+        checkpoints.deleteAfter(part.from());
         long updates = manifest == null ? 0 : manifest.updates();
         Policies fresh = session.initial()
                 .fresh(session.models().stream().map(Model::weights).toList(), updates);
-        return new Beginning(part, fresh, ComponentStates.NONE, part.from());
+        return new StartingPoint(part, fresh, ComponentStates.NONE, part.from());
     }
 
     private Session session(Recipe own) {
         List<Model> models = Models.ofRun(own, storage, folder);
         models.stream().flatMap(model -> model.hints().stream()).distinct().forEach(opening()::hint);
-        StateStorage holding = placement.holding(spark);
+        StateStorage stateStorage = placement.holding(spark);
         StoredCode code = new StoredCode(storage, folder);
         code.store(recipe);
-        Recipe opened = RunData.opened(spark, own, folder, screen::say);
+        Recipe opened = RunData.opened(spark, own, folder, console::info);
         ReferenceCheck.warnings(opened, storage, folder).forEach(opening()::hint);
-        return Session.open(spark, opened, models, stop, holding, new RunCode(spark, recipe, code.read(recipe)))
+        return Session.open(spark, opened, models, stop, stateStorage, new RunCode(spark, recipe, code.read(recipe)))
                 .withServers(folder);
     }
 
     private StartupSummary opening() {
-        return new StartupSummary(spark, recipe, folder, storage, screen);
+        return new StartupSummary(spark, recipe, folder, storage, console);
     }
 
     private void requireSteps(int finished) {
@@ -316,18 +316,18 @@ public final class TrainingRun {
     }
 
     /** The loop's initial state, after {@code finished} steps. */
-    private record Beginning(RunPart part, Policies policies, ComponentStates states, int finished) {}
+    private record StartingPoint(RunPart part, Policies policies, ComponentStates states, int finished) {}
 
     private List<MetricsLine> train(
             Session session,
             RunCheckpoints checkpoints,
             StateProtection guard,
-            Beginning beginning,
+            StartingPoint start,
             Trackers trackers) {
-        int finished = beginning.finished();
+        int finished = start.finished();
         Schedule schedule = new Schedule(recipe, lengths);
         SampleStore store = new SampleStore(session.context(), folder.rollouts(), session.storage());
-        store.cutAfter(finished);
+        store.deleteAfter(finished);
         try (JsonLinesLog log = JsonLinesLog.resume(storage, folder.metrics(), finished);
                 ResidentMemory memory = ResidentMemory.watched();
                 ProgressDisplay display = display(new Progress(finished, schedule.size()))) {
@@ -338,7 +338,7 @@ public final class TrainingRun {
                     recipe,
                     lengths,
                     new RunJournal.Instruments(
-                            RunEvaluation.of(recipe, beginning.part(), session, folder),
+                            RunEvaluation.of(recipe, start.part(), session, folder),
                             session.clock(),
                             log,
                             display,
@@ -350,33 +350,33 @@ public final class TrainingRun {
                             listener),
                     before);
             try (Exchange exchange =
-                    Exchange.of(session.context(), new Exchange.Run(folder, finished, journal::lines, display::say))) {
+                    Exchange.of(session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
                 PhaseTasks tasks =
-                        new PhaseTasks(session.context(), folder, storage, beginning.part()::judged, display::say);
-                tasks.cut(schedule.phasesAfter(finished), lengths);
-                Phases phases = session.phases(tasks, store, exchange, beginning.states());
+                        new PhaseTasks(session.context(), folder, storage, start.part()::withRewardModels, display::printLine);
+                tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
+                Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
-                run(loop, beginning, schedule, journal);
+                run(loop, start, schedule, journal);
             }
             return journal.lines();
         }
     }
 
     private ProgressDisplay display(Progress progress) {
-        return ProgressDisplay.on(screen.surface(), screen.out(), progress, InstantSource.system());
+        return ProgressDisplay.on(console.surface(), console.out(), progress, InstantSource.system());
     }
 
     /**
      * Runs the loop. A requested stop or a server outage leaves the state intact, so the last finished step is saved.
      */
-    private void run(TrainingLoop loop, Beginning beginning, Schedule schedule, RunJournal journal) {
+    private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
         List<Step> steps =
-                schedule.between(beginning.finished(), beginning.part().to());
+                schedule.between(start.finished(), start.part().to());
         try {
-            listener.start(schedule, beginning.finished());
-            steps.stream().findFirst().ifPresent(first -> journal.start(first, beginning.policies()));
+            listener.start(schedule, start.finished());
+            steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));
             loop.run(
-                    beginning.policies(),
+                    start.policies(),
                     () -> steps.stream()
                             .takeWhile(step -> !journal.isFinished())
                             .iterator());

@@ -125,7 +125,7 @@ public final class CheckpointStage {
 
     /** Returns the float32 master weights, from which a resumed run continues bit for bit. */
     private JavaRDD<WeightShard> master(Policies policies) {
-        StateStorage stateStorage = context.holding();
+        StateStorage stateStorage = context.storageStrategy();
         return context.engine().precision() == Precision.FLOAT32
                 ? policies.weights()
                 : policies.optimizer().map(shard -> stateStorage.weights(shard, Precision.FLOAT32));

@@ -87,7 +87,7 @@ public final class GradientStage {
                 LaneReference.of(context, policies, reference),
                 context.shardLayout(),
                 context.engine().gradientTransport(),
-                context.holding(),
+                context.storageStrategy(),
                 transfer);
     }
 
@@ -100,14 +100,14 @@ public final class GradientStage {
      */
     public Gradient reduce(
             Policies policies, Function<LocalGradientTransfer, JavaRDD<Tuple2<Integer, GradientShard>>> parts) {
-        LocalGradientTransfer transfer = context.holding().handover();
+        LocalGradientTransfer transfer = context.storageStrategy().handover();
         JavaRDD<GradientShard> arriving = GradientShuffle.byShard(parts.apply(transfer), context.shards());
         return sum(ColocatedRdd.of(policies.optimizer(), arriving), transfer);
     }
 
     private Gradient sum(JavaRDD<GradientShard> arriving, LocalGradientTransfer transfer) {
         ShardLayout layout = context.shardLayout();
-        StateStorage stateStorage = context.holding();
+        StateStorage stateStorage = context.storageStrategy();
         // One replica suffices: it lasts one update, and can be summed again from the lanes' parts.
         JavaRDD<ReducedShard> reduced = Transfers.persist(
                 arriving.mapPartitionsWithIndex((shard, arrived) -> reduce(stateStorage, layout, shard, arrived), true),

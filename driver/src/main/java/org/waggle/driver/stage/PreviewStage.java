@@ -112,7 +112,7 @@ public final class PreviewStage {
     private boolean fits(int index, SamplingSettings settings) {
         try {
             Problem problem = context.task()
-                    .ask("held-out problem " + index, task -> task.problem(context.seed(), Split.HELD_OUT, index));
+                    .call("held-out problem " + index, task -> task.problem(context.seed(), Split.HELD_OUT, index));
             return new ContextLengthCheck(model, settings).tokens(TokenizerCache.prompts(model), problem).length > 0;
         } catch (RunException e) {
             return false;

@@ -82,7 +82,7 @@ public final class PublishStage {
     int[] probePrompt() {
         ModelSpec spec = context.specs().get(0);
         Optional<Problem> first = context.task(0)
-                .ask(
+                .call(
                         "problem 0",
                         task -> task.size(Split.TRAIN) == 0
                                 ? Optional.empty()

@@ -42,7 +42,7 @@ import org.waggle.executor.vllm.Fleet;
  * @param run unique for each start of a driver
  * @param nodes the models, in node order
  * @param stop signals a request to stop
- * @param holding how the training state is stored between updates
+ * @param storageStrategy how the training state is stored between updates
  * @param replication how many replicas that state has on a cluster
  * @param code the Python code of the rewards
  * @param servers the inference servers that RL phases sample from, if any
@@ -53,7 +53,7 @@ public record RunContext(
         String run,
         Broadcast<NodeModels> nodes,
         StopSignal stop,
-        StateStorage holding,
+        StateStorage storageStrategy,
         Replication replication,
         RunCode code,
         Optional<Fleet> servers) {
@@ -64,14 +64,14 @@ public record RunContext(
             String run,
             Broadcast<NodeModels> nodes,
             StopSignal stop,
-            StateStorage holding) {
+            StateStorage storageStrategy) {
         this(
                 spark,
                 recipe,
                 run,
                 nodes,
                 stop,
-                holding,
+                storageStrategy,
                 Replication.of(recipe.engine(), nodes.value()),
                 new RunCode(spark, recipe, Map.of()),
                 Optional.empty());
@@ -79,12 +79,12 @@ public record RunContext(
 
     /** Returns this context with another recipe for the same models, such as a phase's own. */
     public RunContext with(Recipe other) {
-        return new RunContext(spark, other, run, nodes, stop, holding, replication, code, servers);
+        return new RunContext(spark, other, run, nodes, stop, storageStrategy, replication, code, servers);
     }
 
     /** Returns this context with inference servers. */
     public RunContext with(Fleet fleet) {
-        return new RunContext(spark, recipe, run, nodes, stop, holding, replication, code, Optional.of(fleet));
+        return new RunContext(spark, recipe, run, nodes, stop, storageStrategy, replication, code, Optional.of(fleet));
     }
 
     /** Returns this context with another task, such as a phase's own. */

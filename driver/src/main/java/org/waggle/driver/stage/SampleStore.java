@@ -25,7 +25,7 @@ public final class SampleStore {
     }
 
     /** Deletes the samples of later steps: a resumed run writes them again. */
-    public void cutAfter(int step) {
+    public void deleteAfter(int step) {
         table.deleteAfter(step);
         new OutputTable(table).files().deleteAfter(step);
     }

@@ -35,7 +35,7 @@ public final class UpdateStage {
     /** Computes the next version of all policies, waits for it, and releases the old one. */
     public Policies run(ShardUpdate update, GradientStage.Gradient gradient, Policies policies) {
         context.stop().commit();
-        StateStorage stateStorage = context.holding();
+        StateStorage stateStorage = context.storageStrategy();
         FlatMapFunction2<Iterator<ReducedShard>, Iterator<StateShard>, StateShard> step =
                 (reduced, state) -> List.of(update.apply(state.next(), stateStorage, reduced.next()))
                         .iterator();
@@ -117,7 +117,7 @@ public final class UpdateStage {
      * weights get one replica, because they can be derived from that state.
      */
     public Policies keep(long version, long momentUpdates, JavaRDD<StateShard> made) {
-        StateStorage stateStorage = context.holding();
+        StateStorage stateStorage = context.storageStrategy();
         JavaRDD<StateShard> state = Transfers.persist(made.map(stateStorage::hold), context.stateStorage());
         List<Precision> precisions = context.precisions();
         ShardLayout layout = context.shardLayout();

@@ -18,7 +18,7 @@ record GuardedVerifier(Guarded<Task> guarded) implements Task {
     @Override
     public Verdict verdict(Problem problem) {
         try {
-            return guarded.ask("a peer's problem", task -> task.verdict(problem));
+            return guarded.call("a peer's problem", task -> task.verdict(problem));
         } catch (RunException e) {
             if (e.kind() != FailureKind.INPUT) {
                 throw e;

@@ -35,7 +35,7 @@ public record TableEvaluation(
      * Returns the means of the validation loss, its metrics and the evaluators', named without {@code eval/}.
      *
      * @param table the training's table, from which the columns are inferred
-     * @throws RunException if the recipe cannot be run on it
+     * @throws org.waggle.common.failure.RunException if the recipe cannot be run on it
      */
     public SortedMap<String, Double> of(Dataset<Row> table, StopSignal stop) {
         JavaSparkContext spark =

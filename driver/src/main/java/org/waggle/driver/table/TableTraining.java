@@ -151,7 +151,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         RunResolutionContext resolution = new RunResolutionContext(
                 storage, context.getConf(), () -> Hardware.ofExecutor(context).gpu());
         return new RecipeReader(components, resolution)
-                .read(name, recipe, overrides, tried -> TrainingRun.tried(tried, storage));
+                .read(name, recipe, overrides, tried -> TrainingRun.validate(tried, storage));
     }
 
     /** Resumes a run with its stored recipe and data, and returns the closing summary. */

@@ -81,7 +81,7 @@ final class TrackerQueue {
     }
 
     /** Stops delivery and returns a message listing the unsent events, or an empty string if there are none. */
-    synchronized String givenUp() {
+    synchronized String stopAndReport() {
         isOver = true;
         thread.interrupt();
         String unsent = UnsentEvents.text(waiting);

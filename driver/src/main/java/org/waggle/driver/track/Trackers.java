@@ -182,7 +182,7 @@ public final class Trackers {
             over(how == RunEnd.FINISHED ? PATIENCE.plusSeconds(modelBytes / MIN_BYTES_PER_SECOND) : LAST_TRIES);
         }
         queues.stream()
-                .map(TrackerQueue::givenUp)
+                .map(TrackerQueue::stopAndReport)
                 .filter(unsent -> !unsent.isEmpty())
                 .forEach(unsent -> drainMessages.add("%s (send it with: %s)".formatted(unsent, again)));
         drainMessages().forEach(news -> log.accept("hint: " + news));

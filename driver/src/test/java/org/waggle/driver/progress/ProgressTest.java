@@ -98,7 +98,7 @@ class ProgressTest {
         try (ProgressDisplay display = display(Surface.LOG)) {
             now = Instant.ofEpochSecond(4);
             display.show(line(1, Map.of("reward/mean", 0.5, "eval/held-out/pass@1", 0.25)));
-            display.say("hint: look");
+            display.printLine("hint: look");
             now = Instant.ofEpochSecond(8);
             display.show(line(2, Map.of("reward/mean", 0.6)));
         }
@@ -174,7 +174,7 @@ class ProgressTest {
         try (ProgressDisplay display = display(Surface.TERMINAL)) {
             now = Instant.ofEpochSecond(4);
             display.show(line(1, Map.of("reward/mean", 0.5)));
-            display.say("hint: look");
+            display.printLine("hint: look");
             display.show(line(3, Map.of("reward/mean", 0.6)));
         }
 

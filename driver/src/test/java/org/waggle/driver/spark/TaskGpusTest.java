@@ -14,7 +14,7 @@ class TaskGpusTest {
     @Test
     void aRewardWithATimeLimitSeesTheGpuOfItsCurrentTask() throws Exception {
         Guarded<Reward> reward = new Guarded<>("reward", new Finished(), 600);
-        Callable<List<String>> seen = () -> reward.ask("a group", any -> TaskGpus.addresses());
+        Callable<List<String>> seen = () -> reward.call("a group", any -> TaskGpus.addresses());
 
         assertThat(TaskGpus.with(List.of("3"), seen).call()).containsExactly("3");
         assertThat(seen.call()).isEmpty();

@@ -115,7 +115,7 @@ class TrackerQueueTest {
 
     private String ended() throws InterruptedException {
         assertThat(queue.isOverWithin(LONG)).isTrue();
-        return queue.givenUp();
+        return queue.stopAndReport();
     }
 
     @Test

@@ -36,7 +36,7 @@ record GuardedEpisode(Guarded<Environment> environment, Episode episode, String 
             }
         };
         return environment.component().hasTimeLimit()
-                ? environment.ask(about, attributed)
+                ? environment.call(about, attributed)
                 : environment.callWithoutTimeout(about, attributed);
     }
 

@@ -54,7 +54,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
     private float[][] estimated(ScoredGroup group) {
         Guarded<AdvantageEstimator> estimator =
                 estimators.get(group.group().id().node());
-        return estimator.ask(
+        return estimator.call(
                 "group " + group.group().id(), it -> checked(estimator, group.group(), it.estimate(group)));
     }
 
@@ -95,7 +95,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
             return group;
         }
         ScoredGroup rewarded = group.at(indices);
-        boolean[][] counted = estimator.ask(
+        boolean[][] counted = estimator.call(
                 "group " + group.group().id(), it -> checked(estimator, rewarded.group(), it.counted(rewarded)));
         List<Completion> completions = new ArrayList<>(group.group().completions());
         for (int i = 0; i < indices.length; i++) {
@@ -158,7 +158,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
         }
         ScoredGroup own = group.at(index);
         float[][] returns =
-                estimator.ask("group " + group.group().id(), it -> checked(estimator, own.group(), it.returns(own)));
+                estimator.call("group " + group.group().id(), it -> checked(estimator, own.group(), it.returns(own)));
         Completion completion = own.group().completions().get(0);
         return new ValueTargets(CriticValues.ofHead(own)[0], InitialValues.subtractedFrom(returns[0], completion));
     }

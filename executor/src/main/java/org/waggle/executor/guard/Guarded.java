@@ -67,8 +67,8 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @param about describes the input in messages, such as {@code group s000012-n0-g00003}
      * @throws RunException if the component throws, returns null, or times out
      */
-    public <R> R ask(String about, Invocation<? super C, R> question) {
-        return callEach(List.of(about), it -> it, (it, thing) -> question.of(it))
+    public <R> R call(String about, Invocation<? super C, R> invocation) {
+        return callEach(List.of(about), it -> it, (it, thing) -> invocation.of(it))
                 .get(0);
     }
 
@@ -80,14 +80,14 @@ public record Guarded<C extends Component>(String name, C component, int timeout
      * @throws RunException if the component throws, returns null, or times out for any input
      */
     public <A, R> List<R> callEach(
-            List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> question) {
+            List<A> things, Function<A, String> about, ItemInvocation<? super C, A, R> invocation) {
         Turn turn = new Turn();
         Future<List<R>> answers = Bystander.call(() -> IntStream.range(0, things.size())
                 .mapToObj(i -> {
                     turn.begins(i);
                     TimeLeft.begins(Duration.ofSeconds(timeoutSeconds));
                     A thing = things.get(i);
-                    return callWithoutTimeout(about.apply(thing), it -> question.of(it, thing));
+                    return callWithoutTimeout(about.apply(thing), it -> invocation.of(it, thing));
                 })
                 .toList());
         try {
@@ -123,12 +123,12 @@ public record Guarded<C extends Component>(String name, C component, int timeout
     }
 
     /**
-     * Like {@link #ask}, but on this thread and without a timeout. Use it inside a call that covers many inputs, so
+     * Like {@link #call}, but on this thread and without a timeout. Use it inside a call that covers many inputs, so
      * that a failure names one of them, or for work of unpredictable duration.
      */
-    public <R> R callWithoutTimeout(String about, Invocation<? super C, R> question) {
+    public <R> R callWithoutTimeout(String about, Invocation<? super C, R> invocation) {
         try {
-            return present(about, question.of(component));
+            return present(about, invocation.of(component));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw blamed(about, e);
         }

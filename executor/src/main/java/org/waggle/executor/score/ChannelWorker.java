@@ -192,10 +192,10 @@ public record ChannelWorker(
         }
 
         Scores scores(Group group) {
-            Guarded.Invocation<Reward, Scores> question = it -> checked(reward, group, callReward(it, group));
+            Guarded.Invocation<Reward, Scores> invocation = it -> checked(reward, group, callReward(it, group));
             return reward.component().hasTimeLimit()
-                    ? reward.ask(about(group), question)
-                    : reward.callWithoutTimeout(about(group), question);
+                    ? reward.call(about(group), invocation)
+                    : reward.callWithoutTimeout(about(group), invocation);
         }
 
         /** Calls the reward, and adds its name and the group to its error messages. */

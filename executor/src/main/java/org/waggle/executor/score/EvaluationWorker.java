@@ -30,7 +30,7 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
 
     /** Scores and evaluates the groups, preserving their order. */
     public List<Measured> measure(List<Group> groups) {
-        ChannelWorker read = evaluator.ask("its reward channels", it -> channels.only(it::readsChannel));
+        ChannelWorker read = evaluator.call("its reward channels", it -> channels.only(it::readsChannel));
         return ScoringQueue.score(groups, group -> read, this::measure);
     }
 
@@ -45,7 +45,7 @@ public record EvaluationWorker(Guarded<Evaluator> evaluator, ChannelWorker chann
     }
 
     private SortedMap<String, Double> measure(Group group, ScoredGroup judged) {
-        return evaluator.ask(ChannelWorker.about(group), it -> checked(group, it.metrics(), it.measure(judged)));
+        return evaluator.call(ChannelWorker.about(group), it -> checked(group, it.metrics(), it.measure(judged)));
     }
 
     private SortedMap<String, Double> checked(

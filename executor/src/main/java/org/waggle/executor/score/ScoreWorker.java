@@ -101,7 +101,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         }
         int turns = completion.trace().turnEnds().length;
         String about = ChannelWorker.about(scored.group());
-        double[] rewards = composer.ask(about, it -> it.turnRewards(scored.channels(), index, turns));
+        double[] rewards = composer.call(about, it -> it.turnRewards(scored.channels(), index, turns));
         composer.check(
                 (rewards.length == 0 || rewards.length == turns)
                         && DoubleStream.of(rewards).allMatch(Double::isFinite),
@@ -116,7 +116,7 @@ public record ScoreWorker(ChannelWorker channels, Guarded<Composer> composer) im
         Group group = judged.group();
         SortedMap<String, Scores> scores = judged.channels();
         StepContext context = channels.context(group, channels.context().seed().at("compose"));
-        return composer.ask(
+        return composer.call(
                         ChannelWorker.about(group),
                         it -> ChannelWorker.checked(composer, group, Scores.of(it.compose(group, scores, context))))
                 .values();

@@ -73,8 +73,8 @@ public final class Labels {
         }
     }
 
-    private static double label(String content, String text) {
-        double value = value(content);
+    private static double label(String normalized, String text) {
+        double value = value(normalized);
         Check.that(value >= 0 && value <= 1, "label", text, "must be true, false or numbers in [0, 1]");
         return value;
     }

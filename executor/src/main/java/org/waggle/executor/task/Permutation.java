@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import org.waggle.common.data.Seed;
 
 /**
- * A keyed, invertible permutation of 0 … size - 1 for any size, without a lookup table. {@code place} applies it and
+ * A keyed, invertible permutation of 0 … size - 1 for any size, without a lookup table. {@code permute} applies it and
  * {@code index} inverts it.
  *
  * <p>A balanced Feistel network (Luby and Rackoff, SIAM J. Comput. 17, 1988) permutes the next even power of two. An

@@ -20,7 +20,7 @@ class GuardedTest {
     }
 
     private static <R> R ask(Guarded.Invocation<Component, R> question) {
-        return GUARDED.ask("group 3", question);
+        return GUARDED.call("group 3", question);
     }
 
     private static void assertBlamed(Runnable asked, String message) {
@@ -72,7 +72,7 @@ class GuardedTest {
     void aComponentThatHangsIsGivenUp() {
         CountDownLatch never = new CountDownLatch(1);
         assertBlamed(
-                () -> withTimeout(1).ask("group 3", it -> {
+                () -> withTimeout(1).call("group 3", it -> {
                     try {
                         never.await();
                     } catch (InterruptedException e) {

@@ -103,7 +103,7 @@ final class RecipeReference {
             String doc = required(key.doc(), record.getName() + "." + key.name());
             String type = typeName(key.component().getGenericType(), page);
             text.append(
-                    "| `%s` | %s | %s | %s |\n".formatted(key.name(), type, key.unlessSaid(), doc.replace("|", "\\|")));
+                    "| `%s` | %s | %s | %s |\n".formatted(key.name(), type, key.documentedDefault(), doc.replace("|", "\\|")));
         }
         return text.toString();
     }

@@ -96,7 +96,7 @@ public final class MethodReference {
                     text.append(line(
                             key,
                             own == null
-                                    ? key.unlessSaid()
+                                    ? key.documentedDefault()
                                     : YamlText.of(own).strip().replaceAll("\\s*\n\\s*", ", ")));
                 }));
         return text.toString();
@@ -107,7 +107,7 @@ public final class MethodReference {
                 .formatted(name, axis, component.getAnnotation(Doc.class).value()));
         List<RecipeSchema.Key> keys = RecipeSchema.keys(component);
         text.append(keys.isEmpty() ? "" : "%nKeys:%n".formatted());
-        keys.forEach(key -> text.append(line(key, key.unlessSaid())));
+        keys.forEach(key -> text.append(line(key, key.documentedDefault())));
         return text.toString();
     }
 

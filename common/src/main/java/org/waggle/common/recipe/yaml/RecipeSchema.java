@@ -298,7 +298,7 @@ public final class RecipeSchema {
         }
 
         /** Returns the default as shown in the reference documentation. */
-        public String unlessSaid() {
+        public String documentedDefault() {
             Default otherwise = component.getAnnotation(Default.class);
             return otherwise == null || isAutoIfOmitted()
                     ? choice().map(choice -> "auto: " + choice.meaning()).orElse("")

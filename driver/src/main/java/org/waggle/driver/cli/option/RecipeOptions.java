@@ -54,7 +54,7 @@ public final class RecipeOptions {
         ComponentRegistry components = components();
         components.replaced().forEach(replaced -> System.err.println("hint: " + replaced));
         Recipe tried = new RecipeReader(components, context)
-                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.tried(read, context.storage()));
+                .read(recipe.name(), recipe.text(), overrides, read -> TrainingRun.validate(read, context.storage()));
         context.requireRecorded(tried);
         return tried;
     }

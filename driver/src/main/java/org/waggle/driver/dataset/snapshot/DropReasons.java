@@ -20,7 +20,7 @@ final class DropReasons {
      * One reason for dropping rows as invalid.
      *
      * @param rows the number of rows affected
-     * @param example one of those rows, as returned by {@link RowPlace#kept}; null if unknown
+     * @param example one of those rows, as returned by {@code RowLocation.kept}; null if unknown
      */
     record Reason(String text, long rows, @Nullable Row example) {
         private Reason and(Reason other) {

@@ -17,7 +17,7 @@ final class BadRows {
         this.location = location;
     }
 
-    /** Returns the record for an invalid row, which must be the current row of {@code place}. */
+    /** Returns the record for an invalid row, which must be the current row of {@code location}. */
     Row dropped(Row row, String reason) {
         boolean isFirst = reasons.size() < MAX_REASONS && reasons.add(reason);
         return isFirst

@@ -43,7 +43,7 @@ public record TrlReader(RowTask settings, Preprocessing.Trl rules, RequiredColum
     /**
      * Returns the sequences that a row trains on, before truncation; empty for a prompt.
      *
-     * @throws RunException if the tokenizer or chat template cannot represent the row
+     * @throws org.waggle.common.failure.RunException if the tokenizer or chat template cannot represent the row
      */
     public List<MaskedTokens> sequences(JsonNode json, Prompts prompts) throws BadRow {
         TrlRow row = row(json);

@@ -157,7 +157,7 @@ class HttpRewardTest {
         Guarded<HttpReward> guarded = new Guarded<>("judge", new HttpReward(url(), Map.of(), 10, 5), 60);
 
         assertThatThrownBy(() ->
-                        guarded.ask("a group", it -> it.score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT)))
+                        guarded.call("a group", it -> it.score(Examples.group(PROBLEM, "2", "3"), Examples.CONTEXT)))
                 .isInstanceOf(RunException.class)
                 .hasMessage(
                         "Cannot call %s: the server returned status 503 and requires a wait of 3,600 s, more than is left of engine.component-timeout-seconds"

@@ -89,7 +89,7 @@ final class ArithmeticExpressions {
         return numbers;
     }
 
-    /** Creates a leaf of the given kind whose base or numerator is at least {@code least}. */
+    /** Creates a leaf of the given kind whose base or numerator is at least {@code min}. */
     private interface Leaves {
         ArithmeticExpression leaf(LeafKind kind, int min);
     }
