@@ -18,7 +18,7 @@
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
 
-    <!-- Spark and what it brings: never shipped with us. -->
+    <!-- Spark and its dependencies, which are never packaged. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-core_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>provided</scope></dependency>
@@ -34,7 +34,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- What `waggle bench` takes lanes and shards from. -->
+      <!-- The recipe that sets the lanes and shards of `waggle bench`. -->
       <resource>
         <directory>../recipes</directory>
         <includes><include>bench-against-trl.yaml</include></includes>
@@ -64,7 +64,7 @@
   </build>
 
   <profiles>
-    <!-- Takes the place of the next one: without tests there is no such jar. -->
+    <!-- Deactivates the next profile, since a build without tests has no test jar. -->
     <profile><id>quick</id></profile>
     <!-- The executor's test fixtures. -->
     <profile>

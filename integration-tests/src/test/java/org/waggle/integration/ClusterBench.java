@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.waggle.integration.component.Assassin;
-import org.waggle.integration.component.Assassin.Order;
-import org.waggle.integration.component.Assassin.Victim;
+import org.waggle.integration.component.ExecutorKiller;
+import org.waggle.integration.component.ExecutorKiller.Order;
+import org.waggle.integration.component.ExecutorKiller.Victim;
 import org.waggle.integration.component.Traffic;
 
 /**
@@ -101,7 +101,8 @@ class ClusterBench {
                     .mapToObj(loss -> new Order(loss * APART, stage, 0, Victim.RUNNER))
                     .toList();
             int steps = (LOSSES + 1) * APART;
-            Bytes run = train(cluster, "killed-run", 3, Work.SUPERVISED.steps(steps), Assassin.options(killed, orders));
+            Bytes run = train(
+                    cluster, "killed-run", 3, Work.SUPERVISED.steps(steps), ExecutorKiller.options(killed, orders));
             assertThat(Files.readAllLines(killed))
                     .hasSize(LOSSES)
                     .allSatisfy(line -> assertThat(line).endsWith(" 1"));

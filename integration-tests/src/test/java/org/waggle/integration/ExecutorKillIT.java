@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.waggle.integration.component.Assassin;
-import org.waggle.integration.component.Assassin.Order;
-import org.waggle.integration.component.Assassin.Victim;
+import org.waggle.integration.component.ExecutorKiller;
+import org.waggle.integration.component.ExecutorKiller.Order;
+import org.waggle.integration.component.ExecutorKiller.Victim;
 import org.waggle.integration.component.SpeculationCount;
 
 /**
@@ -176,7 +176,7 @@ class ExecutorKillIT {
     private static Waggle.Outcome kill(List<String> command, List<Order> orders, Map<String, String> scheduling)
             throws Exception {
         Path killed = Files.createTempFile(folder, "killed", ".txt");
-        Assassin assassin = new Assassin(killed, orders, application.awaitExecutors());
+        ExecutorKiller assassin = new ExecutorKiller(killed, orders, application.awaitExecutors());
 
         Waggle.Outcome outcome = application.run(command, assassin, scheduling);
 

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.waggle.integration.component.Assassin;
-import org.waggle.integration.component.Assassin.Order;
-import org.waggle.integration.component.Assassin.Victim;
+import org.waggle.integration.component.ExecutorKiller;
+import org.waggle.integration.component.ExecutorKiller.Order;
+import org.waggle.integration.component.ExecutorKiller.Victim;
 import org.waggle.integration.component.Faults;
 
 /** Executors and drivers are killed by SIGKILL at moments that a seed chooses; see {@link ChaosLog}. */
@@ -85,7 +85,7 @@ class KillsChaos {
             // Only recovery checkpoints can then save its progress.
             more.add("--set=checkpoints.every=" + STEPS);
         }
-        Assassin assassin = new Assassin(killed, orders(seed, replicas), application.awaitExecutors());
+        ExecutorKiller assassin = new ExecutorKiller(killed, orders(seed, replicas), application.awaitExecutors());
         long start = System.nanoTime();
         Waggle.Outcome outcome = application.run(List.of(command(run, more)), assassin, Map.of());
         note(log, seed, run, new Ended(outcome, struck(killed), start));

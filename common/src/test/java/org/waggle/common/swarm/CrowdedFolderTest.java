@@ -21,12 +21,12 @@ class CrowdedFolderTest {
 
     @Test
     void aFileThatMayNotBeReadIsRefusedAndTriedAgainLater() {
-        Meeting meeting = Meeting.guarded(local);
+        TestSwarm meeting = TestSwarm.guarded(local);
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob");
                 PeerFolder eve = meeting.join("eve")) {
-            bob.publish(1, Meeting.groups(1, 0, 2));
-            eve.publish(1, Meeting.groups(1, 50, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
+            eve.publish(1, TestSwarm.groups(1, 50, 2));
             GuardedFileSystem.forbidReading(meeting.storage.configuration(), ".*" + peer(meeting, "eve") + ".*");
 
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
@@ -50,13 +50,13 @@ class CrowdedFolderTest {
 
     @Test
     void aFolderThatMayNotBeReadIsAnEmptyOne() {
-        Meeting meeting = Meeting.guarded(local);
+        TestSwarm meeting = TestSwarm.guarded(local);
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
             long bucket = meeting.nowMillis / OfferName.BUCKET_MILLIS;
             meeting.nowMillis += OfferName.BUCKET_MILLIS;
-            bob.publish(2, Meeting.groups(2, 10, 2));
+            bob.publish(2, TestSwarm.groups(2, 10, 2));
             GuardedFileSystem.forbidReading(meeting.storage.configuration(), Long.toString(bucket));
 
             assertThat(ada.draw(1, new Seed(1), 9).groups())
@@ -75,7 +75,7 @@ class CrowdedFolderTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipesFoldersAndEmptyFilesInPlaceOfOffersAreLeft() throws IOException, InterruptedException {
-        Meeting meeting = new Meeting(local);
+        TestSwarm meeting = new TestSwarm(local);
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             List<Path> places = places(meeting);
@@ -86,7 +86,7 @@ class CrowdedFolderTest {
             Files.createFile(places.get(1));
             Process pipe = new ProcessBuilder("mkfifo", places.get(2).toString()).start();
             assertThat(pipe.waitFor(10, TimeUnit.SECONDS)).isTrue();
-            bob.publish(1, Meeting.groups(1, 0, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
 
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
@@ -96,7 +96,7 @@ class CrowdedFolderTest {
     }
 
     /** Where Eve's files of three rounds would lie. */
-    private static List<Path> places(Meeting meeting) {
+    private static List<Path> places(TestSwarm meeting) {
         return List.of(1, 2, 3).stream()
                 .map(round -> new OfferName(meeting.nowMillis, peer(meeting, "eve"), "policy", round, 2))
                 .map(name -> Path.of(name.path(meeting.swarm()).toUri().getPath()))
@@ -106,7 +106,7 @@ class CrowdedFolderTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aPipeInPlaceOfARefusedFileIsNotCopied() throws IOException, InterruptedException {
-        Meeting meeting = new Meeting(local);
+        TestSwarm meeting = new TestSwarm(local);
         Path file = places(meeting).get(0);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "no batch file");
@@ -125,14 +125,14 @@ class CrowdedFolderTest {
 
     @Test
     void aCrowdHidesNoFolder() throws IOException {
-        Meeting meeting = Meeting.guarded(local);
+        TestSwarm meeting = TestSwarm.guarded(local);
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             Path root = Path.of(meeting.swarm().toUri().getPath());
             for (int i = 0; i < SwarmFiles.MAX_NAMES; i++) {
                 Files.createDirectory(root.resolve("0-" + i));
             }
-            bob.publish(1, Meeting.groups(1, 0, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
 
             assertThat(new SwarmFiles(meeting.storage, meeting.swarm()).list(meeting.swarm()))
                     .hasSize(SwarmFiles.MAX_NAMES);
@@ -142,7 +142,7 @@ class CrowdedFolderTest {
         }
     }
 
-    private static String peer(Meeting meeting, String job) {
+    private static String peer(TestSwarm meeting, String job) {
         return meeting.identity(job).key().fingerprint();
     }
 }

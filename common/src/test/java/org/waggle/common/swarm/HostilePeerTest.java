@@ -31,13 +31,13 @@ class HostilePeerTest {
     @TempDir
     private Path local;
 
-    private Meeting meeting;
+    private TestSwarm meeting;
     private List<SharedGroup> groups;
 
     @BeforeEach
     void meet() {
-        meeting = new Meeting(local);
-        groups = Meeting.groups(1, 0, 2);
+        meeting = new TestSwarm(local);
+        groups = TestSwarm.groups(1, 0, 2);
     }
 
     @Test
@@ -143,15 +143,16 @@ class HostilePeerTest {
     @ValueSource(doubles = {Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, 0.5})
     void aLogProbabilityThatCannotBeIsRefused(double logp) {
         put(file(List.of(withCompletions(List.of(
-                Meeting.completion("1", OptionalDouble.of(logp)), Meeting.completion("2", OptionalDouble.of(-1)))))));
+                TestSwarm.completion("1", OptionalDouble.of(logp)),
+                TestSwarm.completion("2", OptionalDouble.of(-1)))))));
         assertRefused(Rejection.NUMBERS);
     }
 
     @Test
     void aNanAmongLogProbabilitiesIsRefused() {
         put(file(List.of(withCompletions(List.of(
-                Meeting.completion("1", OptionalDouble.of(-1)),
-                Meeting.completion("2", OptionalDouble.of(Double.NaN)))))));
+                TestSwarm.completion("1", OptionalDouble.of(-1)),
+                TestSwarm.completion("2", OptionalDouble.of(Double.NaN)))))));
         assertRefused(Rejection.NUMBERS);
     }
 
@@ -228,7 +229,7 @@ class HostilePeerTest {
     @Test
     void tooManyCompletionsOrNoneAreRefused() {
         List<SharedCompletion> nine = IntStream.range(0, 9)
-                .mapToObj(i -> Meeting.completion("7", OptionalDouble.empty()))
+                .mapToObj(i -> TestSwarm.completion("7", OptionalDouble.empty()))
                 .toList();
         put(file(List.of(withCompletions(nine), withCompletions(List.of()))));
         assertThat(draw().rejected()).isEqualTo(Map.of(Rejection.COUNTS, 2));
@@ -362,7 +363,7 @@ class HostilePeerTest {
     }
 
     private static SharedGroup withText(String text) {
-        return Meeting.group(1, 0, 1, text);
+        return TestSwarm.group(1, 0, 1, text);
     }
 
     private static SharedGroup withCompletions(List<SharedCompletion> completions) {
@@ -370,6 +371,6 @@ class HostilePeerTest {
     }
 
     private static SharedGroup withProblem(Problem problem) {
-        return new SharedGroup("policy", 1, 0, 0, problem, List.of(Meeting.completion("7", OptionalDouble.empty())));
+        return new SharedGroup("policy", 1, 0, 0, problem, List.of(TestSwarm.completion("7", OptionalDouble.empty())));
     }
 }

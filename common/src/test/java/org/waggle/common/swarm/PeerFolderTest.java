@@ -21,11 +21,11 @@ class PeerFolderTest {
     @TempDir
     private Path local;
 
-    private Meeting meeting;
+    private TestSwarm meeting;
 
     @BeforeEach
     void meet() {
-        meeting = new Meeting(local);
+        meeting = new TestSwarm(local);
     }
 
     @Test
@@ -33,17 +33,17 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             // The disk's clock is the real one.
-            assertThat(ada.publish(1, Meeting.groups(1, 0, 3)))
+            assertThat(ada.publish(1, TestSwarm.groups(1, 0, 3)))
                     .singleElement()
                     .asString()
                     .startsWith("Clock skew: this machine's time is 2024-03-01T12:02:00Z, but file:")
                     .endsWith("; peers will reject this job's rollouts");
-            bob.publish(5, Meeting.groups(5, 100, 2));
+            bob.publish(5, TestSwarm.groups(5, 100, 2));
 
-            assertThat(Meeting.groups(bob.draw(6, new Seed(1), 10)))
-                    .containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 0, 3));
+            assertThat(TestSwarm.groups(bob.draw(6, new Seed(1), 10)))
+                    .containsExactlyInAnyOrderElementsOf(TestSwarm.groups(1, 0, 3));
             DrawResult drawn = ada.draw(2, new Seed(1), 10);
-            assertThat(Meeting.groups(drawn)).containsExactlyInAnyOrderElementsOf(Meeting.groups(5, 100, 2));
+            assertThat(TestSwarm.groups(drawn)).containsExactlyInAnyOrderElementsOf(TestSwarm.groups(5, 100, 2));
             assertThat(drawn.groups().get(0).source().peer())
                     .isEqualTo(meeting.identity("bob").key().fingerprint());
             assertThat(drawn.refused()).isEmpty();
@@ -54,16 +54,16 @@ class PeerFolderTest {
     void whatWasLookedAtIsNotDrawnAgainAndTheRestIs() {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 5));
+            bob.publish(1, TestSwarm.groups(1, 0, 5));
 
             DrawResult first = ada.draw(1, new Seed(1), 4);
             ada.settle(1, first, DrawResult.Use.all(2, 0));
             DrawResult second = ada.draw(2, new Seed(2), 10);
 
-            Set<SharedGroup> looked = new HashSet<>(Meeting.groups(first).subList(0, 2));
+            Set<SharedGroup> looked = new HashSet<>(TestSwarm.groups(first).subList(0, 2));
             assertThat(first.groups()).hasSize(4);
             assertThat(second.groups()).hasSize(3);
-            assertThat(Meeting.groups(second)).doesNotContainAnyElementsOf(looked);
+            assertThat(TestSwarm.groups(second)).doesNotContainAnyElementsOf(looked);
         }
     }
 
@@ -72,7 +72,7 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             for (int round = 1; round <= 12; round++) {
-                bob.publish(round, Meeting.groups(round, 20 * round, 16));
+                bob.publish(round, TestSwarm.groups(round, 20 * round, 16));
                 meeting.nowMillis += 1_000;
             }
             // Each look gives at least 64 offers, or all there are: 192 in three.
@@ -82,7 +82,7 @@ class PeerFolderTest {
                 ada.settle(round, drawn, DrawResult.Use.all(64, 0));
             }
             assertThat(ada.draw(4, new Seed(4), 64).groups()).isEmpty();
-            bob.publish(13, Meeting.groups(13, 500, 2));
+            bob.publish(13, TestSwarm.groups(13, 500, 2));
             for (int seed = 0; seed < 20; seed++) {
                 assertThat(ada.draw(4, new Seed(seed), 4).groups()).hasSize(2);
             }
@@ -93,20 +93,20 @@ class PeerFolderTest {
     void staleGroupsAreLeftAndOwnersDeleteThem() {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 1));
+            bob.publish(1, TestSwarm.groups(1, 0, 1));
             meeting.nowMillis += 601_000;
             assertThat(ada.draw(1, new Seed(1), 4).groups()).isEmpty();
-            bob.publish(2, Meeting.groups(2, 10, 1));
+            bob.publish(2, TestSwarm.groups(2, 10, 1));
             assertThat(meeting.files()).hasSize(2);
             assertThat(ada.draw(1, new Seed(1), 4).groups()).hasSize(1);
 
             meeting.nowMillis += 700_000;
-            bob.publish(3, Meeting.groups(3, 20, 1));
+            bob.publish(3, TestSwarm.groups(3, 20, 1));
             assertThat(meeting.files()).hasSize(2);
 
             meeting.nowMillis += 3 * 86_400_000L;
             try (PeerFolder passerBy = meeting.join("eve")) {
-                passerBy.publish(1, Meeting.groups(1, 30, 1));
+                passerBy.publish(1, TestSwarm.groups(1, 30, 1));
             }
             assertThat(meeting.files()).hasSize(1);
         }
@@ -117,7 +117,7 @@ class PeerFolderTest {
         int[] first = new int[24];
         for (int job = 0; job < 8; job++) {
             try (PeerFolder peer = meeting.join("peer-" + job)) {
-                peer.publish(1, Meeting.groups(1, 3 * job, 3));
+                peer.publish(1, TestSwarm.groups(1, 3 * job, 3));
                 meeting.nowMillis += 40_000;
             }
         }
@@ -137,10 +137,10 @@ class PeerFolderTest {
     void theSameSeedGivesTheSameDraw() {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 9));
+            bob.publish(1, TestSwarm.groups(1, 0, 9));
             assertThat(ada.draw(1, new Seed(3), 9)).isEqualTo(ada.draw(1, new Seed(3), 9));
-            assertThat(Meeting.groups(ada.draw(1, new Seed(3), 9)))
-                    .isNotEqualTo(Meeting.groups(ada.draw(1, new Seed(4), 9)));
+            assertThat(TestSwarm.groups(ada.draw(1, new Seed(3), 9)))
+                    .isNotEqualTo(TestSwarm.groups(ada.draw(1, new Seed(4), 9)));
         }
     }
 
@@ -149,23 +149,24 @@ class PeerFolderTest {
         DrawResult drawn;
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 4));
-            ada.publish(1, Meeting.groups(1, 50, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 4));
+            ada.publish(1, TestSwarm.groups(1, 50, 2));
             drawn = ada.draw(1, new Seed(1), 4);
             ada.settle(1, drawn, DrawResult.Use.all(3, 0));
-            bob.publish(2, Meeting.groups(2, 4, 4));
+            bob.publish(2, TestSwarm.groups(2, 4, 4));
         }
         meeting.nowMillis += 5_000;
         try (PeerFolder again = meeting.join("ada")) {
-            again.publish(1, Meeting.groups(1, 50, 2));
+            again.publish(1, TestSwarm.groups(1, 50, 2));
             DrawResult redrawn = again.draw(1, new Seed(99), 4);
-            assertThat(Meeting.groups(redrawn)).isEqualTo(Meeting.groups(drawn).subList(0, 3));
+            assertThat(TestSwarm.groups(redrawn))
+                    .isEqualTo(TestSwarm.groups(drawn).subList(0, 3));
             again.settle(1, redrawn, DrawResult.Use.all(3, 0));
 
             assertThat(meeting.files()).hasSize(3);
-            assertThat(Meeting.groups(again.draw(2, new Seed(1), 9)))
+            assertThat(TestSwarm.groups(again.draw(2, new Seed(1), 9)))
                     .hasSize(5)
-                    .doesNotContainAnyElementsOf(Meeting.groups(redrawn));
+                    .doesNotContainAnyElementsOf(TestSwarm.groups(redrawn));
         }
     }
 
@@ -175,11 +176,11 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
             for (int round = 1; round <= 5; round++) {
-                bob.publish(round, Meeting.groups(round, 10 * round, 1));
+                bob.publish(round, TestSwarm.groups(round, 10 * round, 1));
                 settle(ada, round, -round);
             }
             assertThat(ada.draw(6, new Seed(1), 4).groups()).isEmpty();
-            bob.publish(6, Meeting.groups(6, 60, 1));
+            bob.publish(6, TestSwarm.groups(6, 60, 1));
         }
         try (PeerFolder again = meeting.join("ada", meeting.meet(), 4)) {
             assertThat(settle(again, 5, -5).lines())
@@ -202,21 +203,21 @@ class PeerFolderTest {
         List<SharedGroup> drawn;
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 4));
+            bob.publish(1, TestSwarm.groups(1, 0, 4));
             DrawResult first = ada.draw(1, new Seed(1), 4);
             ada.settle(1, first, DrawResult.Use.all(4, 0));
-            drawn = Meeting.groups(first);
+            drawn = TestSwarm.groups(first);
         }
         meeting.storage.delete(meeting.swarm());
         meeting.nowMillis += 86_400_000L * 365;
         SwarmRules replaying = meeting.meet(
                 new TrustRecipe.Any(),
-                Meeting.LIMITS,
+                TestSwarm.LIMITS,
                 Unverifiable.REFUSE,
                 meeting.exchange("ada").getParent().toString());
         try (PeerFolder later = meeting.join("later", replaying)) {
-            later.publish(1, Meeting.groups(1, 50, 2));
-            assertThat(Meeting.groups(later.draw(1, new Seed(7), 4))).isEqualTo(drawn);
+            later.publish(1, TestSwarm.groups(1, 50, 2));
+            assertThat(TestSwarm.groups(later.draw(1, new Seed(7), 4))).isEqualTo(drawn);
             assertThat(meeting.storage.exists(meeting.swarm())).isFalse();
             assertThatThrownBy(() -> later.draw(2, new Seed(7), 4))
                     .isInstanceOf(RunException.class)
@@ -232,13 +233,13 @@ class PeerFolderTest {
             List<String> lines = List.of();
             for (int round = 1; round <= 5; round++) {
                 assertThat(lines).isEmpty();
-                bob.publish(round, Meeting.groups(round, 10 * round, 1));
+                bob.publish(round, TestSwarm.groups(round, 10 * round, 1));
                 lines = settle(ada, round, rewards[round - 1]).lines();
             }
             assertThat(lines)
                     .containsExactly("Peer " + meeting.identity("bob").key().fingerprint()
                             + " is ignored until round 16: its groups had a mean benefit of -0.1250 in 4 rounds");
-            bob.publish(6, Meeting.groups(6, 60, 2));
+            bob.publish(6, TestSwarm.groups(6, 60, 2));
             assertThat(ada.draw(15, new Seed(1), 4).groups()).isEmpty();
             assertThat(ada.draw(16, new Seed(1), 4).groups()).hasSize(2);
         }
@@ -248,7 +249,7 @@ class PeerFolderTest {
     void whatTheReceiverCannotUseCountsAgainstItsPeer() {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 4));
+            bob.publish(1, TestSwarm.groups(1, 0, 4));
             DrawResult drawn = ada.draw(1, new Seed(1), 4);
             TreeMap<Integer, Rejection> unusable = new TreeMap<>();
             for (int place = 0; place < 4; place++) {
@@ -264,16 +265,16 @@ class PeerFolderTest {
     void onlyTrustedPeersAreRead() {
         SwarmRules choosy = meeting.meet(
                 new TrustRecipe.Keys(List.of(meeting.identity("bob").key().hex())),
-                Meeting.LIMITS,
+                TestSwarm.LIMITS,
                 Unverifiable.REFUSE,
                 "");
         try (PeerFolder ada = meeting.join("ada", choosy);
                 PeerFolder bob = meeting.join("bob");
                 PeerFolder eve = meeting.join("eve")) {
-            bob.publish(1, Meeting.groups(1, 0, 2));
-            eve.publish(1, Meeting.groups(1, 10, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
+            eve.publish(1, TestSwarm.groups(1, 10, 2));
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
-            assertThat(Meeting.groups(drawn)).containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 0, 2));
+            assertThat(TestSwarm.groups(drawn)).containsExactlyInAnyOrderElementsOf(TestSwarm.groups(1, 0, 2));
             assertThat(drawn.cost().files()).isEqualTo(1);
         }
     }
@@ -283,8 +284,8 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob");
                 PeerFolder eve = meeting.join("eve")) {
-            bob.publish(1, Meeting.groups(1, 0, 2));
-            eve.publish(1, Meeting.groups(1, 0, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
+            eve.publish(1, TestSwarm.groups(1, 0, 2));
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(4);
             PeerFolder.Settled settled = ada.settle(1, drawn, DrawResult.Use.all(4, 0));
@@ -297,13 +298,13 @@ class PeerFolderTest {
     void equalContentOfTheSamePeerIsAReplayAlsoAfterAResume() {
         try (PeerFolder ada = meeting.join("ada");
                 PeerFolder bob = meeting.join("bob")) {
-            bob.publish(1, Meeting.groups(1, 0, 2));
-            bob.publish(2, Meeting.groups(2, 0, 2));
+            bob.publish(1, TestSwarm.groups(1, 0, 2));
+            bob.publish(2, TestSwarm.groups(2, 0, 2));
             DrawResult drawn = ada.draw(1, new Seed(1), 9);
             assertThat(drawn.groups()).hasSize(2);
             assertThat(drawn.rejected()).isEqualTo(Map.of(Rejection.REPLAY, 2));
             ada.settle(1, drawn, DrawResult.Use.all(2, 0));
-            bob.publish(3, Meeting.groups(3, 0, 2));
+            bob.publish(3, TestSwarm.groups(3, 0, 2));
         }
         try (PeerFolder again = meeting.join("ada", meeting.meet(), 1)) {
             DrawResult drawn = again.draw(2, new Seed(1), 9);
@@ -320,7 +321,7 @@ class PeerFolderTest {
         try (PeerFolder ada = meeting.join("ada")) {
             meeting.storage.delete(meeting.swarm());
             java.nio.file.Files.writeString(Path.of(meeting.swarm().toUri().getPath()), "no folder");
-            assertThat(ada.publish(1, Meeting.groups(1, 0, 2)))
+            assertThat(ada.publish(1, TestSwarm.groups(1, 0, 2)))
                     .singleElement()
                     .asString()
                     .startsWith("Cannot publish groups in this round: Cannot write ");
@@ -331,7 +332,7 @@ class PeerFolderTest {
 
     /** The left operand of the first group's sum. */
     private static int left(DrawResult drawn) {
-        return Integer.parseInt(Meeting.groups(drawn).get(0).problem().id().replaceFirst("\\+.*", ""));
+        return Integer.parseInt(TestSwarm.groups(drawn).get(0).problem().id().replaceFirst("\\+.*", ""));
     }
 
     @Test

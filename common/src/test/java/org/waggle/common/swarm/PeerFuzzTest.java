@@ -32,22 +32,22 @@ class PeerFuzzTest {
     @TempDir
     private Path local;
 
-    private Meeting meeting;
+    private TestSwarm meeting;
     private List<SharedGroup> groups;
     private final Set<Rejection> reasons = new TreeSet<>();
 
     @BeforeEach
     void meet() {
-        meeting = new Meeting(local);
+        meeting = new TestSwarm(local);
         groups = List.of(
-                Meeting.group(1, 0, 1, "é🐝"),
+                TestSwarm.group(1, 0, 1, "é🐝"),
                 new SharedGroup(
                         "policy",
                         1,
                         1,
                         0,
                         Sums.problem(2, 1_000),
-                        List.of(Meeting.completion("1002", OptionalDouble.of(-1.5)))));
+                        List.of(TestSwarm.completion("1002", OptionalDouble.of(-1.5)))));
     }
 
     @Test

@@ -36,7 +36,7 @@ class PeerScaleTest {
     void aRoundCostsByWhatIsDrawn() {
         List<Row> rows = new ArrayList<>();
         for (int peers : Stream.of(SIZES.split(",")).mapToInt(Integer::parseInt).toArray()) {
-            Meeting meeting = new Meeting(local.resolve("of-" + peers));
+            TestSwarm meeting = new TestSwarm(local.resolve("of-" + peers));
             publish(meeting, peers);
             rows.add(measured(meeting, peers));
         }
@@ -56,14 +56,14 @@ class PeerScaleTest {
     }
 
     /** Each peer has published two rounds, minutes apart. */
-    private static void publish(Meeting meeting, int peers) {
+    private static void publish(TestSwarm meeting, int peers) {
         meeting.nowMillis -= 400_000;
         for (int peer = 0; peer < peers; peer++) {
             Identity identity = Identity.fresh();
-            Member member = new Member(identity, "policy", "run", "tiny", Meeting.TASK, "exact-match");
+            Member member = new Member(identity, "policy", "run", "tiny", TestSwarm.TASK, "exact-match");
             Publisher publisher = new Publisher(meeting.storage, meeting.swarm(), meeting.meet(), member);
             for (int round = 1; round <= 2; round++) {
-                List<SharedGroup> groups = Meeting.groups(round, 10 * peer + 5 * round, 4);
+                List<SharedGroup> groups = TestSwarm.groups(round, 10 * peer + 5 * round, 4);
                 long created = meeting.nowMillis + 200_000L * (round - 1) + peer % 1000;
                 publisher.batch(round, groups, created).ifPresent(publisher::put);
             }
@@ -71,7 +71,7 @@ class PeerScaleTest {
         meeting.nowMillis += 400_000;
     }
 
-    private static Row measured(Meeting meeting, int peers) {
+    private static Row measured(TestSwarm meeting, int peers) {
         List<DrawResult.Cost> costs = new ArrayList<>();
         double[] millis = new double[ROUNDS];
         try (PeerFolder job = meeting.join("job")) {

@@ -20,13 +20,13 @@ class PublisherTest {
     @TempDir
     private Path local;
 
-    private Meeting meeting;
+    private TestSwarm meeting;
     private List<SharedGroup> groups;
 
     @BeforeEach
     void meet() {
-        meeting = new Meeting(local);
-        groups = Meeting.groups(1, 0, 2);
+        meeting = new TestSwarm(local);
+        groups = TestSwarm.groups(1, 0, 2);
     }
 
     @Test
@@ -65,11 +65,11 @@ class PublisherTest {
 
     @Test
     void aBucketThatMayNotBeDeletedIsLeftAndOthersAreNot() {
-        meeting = Meeting.guarded(local);
+        meeting = TestSwarm.guarded(local);
         long bucket = meeting.nowMillis / OfferName.BUCKET_MILLIS;
         for (int i = 0; i < 2; i++) {
             try (PeerFolder bob = meeting.join("bob")) {
-                bob.publish(1 + i, Meeting.groups(1 + i, 0, 2));
+                bob.publish(1 + i, TestSwarm.groups(1 + i, 0, 2));
             }
             meeting.nowMillis += OfferName.BUCKET_MILLIS;
         }
@@ -136,7 +136,7 @@ class PublisherTest {
     void aRoundThatIsMadeAgainOtherwiseIsNotPublishedTwice() {
         publish(groups);
         meeting.nowMillis += 7_000;
-        publish(Meeting.groups(1, 30, 3));
+        publish(TestSwarm.groups(1, 30, 3));
         assertThat(meeting.files()).hasSize(1);
         try (PeerFolder ada = meeting.join("ada")) {
             assertThat(ada.draw(1, new Seed(1), 9).groups())

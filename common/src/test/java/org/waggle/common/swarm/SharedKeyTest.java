@@ -18,34 +18,34 @@ class SharedKeyTest {
     @TempDir
     private Path local;
 
-    private Meeting meeting;
+    private TestSwarm meeting;
 
     @BeforeEach
     void meet() {
-        meeting = new Meeting(local);
+        meeting = new TestSwarm(local);
     }
 
     @Test
     void jobsOfOneKeyHearEachOtherAndNotThemselves() {
         try (PeerFolder one = meeting.join(meeting.member("ada", "one", "policy"), meeting.meet());
                 PeerFolder two = meeting.join(meeting.member("ada", "two", "policy"), meeting.meet())) {
-            one.publish(1, Meeting.groups(1, 0, 2));
+            one.publish(1, TestSwarm.groups(1, 0, 2));
             meeting.nowMillis += 1;
-            two.publish(1, Meeting.groups(1, 10, 3));
+            two.publish(1, TestSwarm.groups(1, 10, 3));
 
-            assertThat(groups(one)).containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 10, 3));
-            assertThat(groups(two)).containsExactlyInAnyOrderElementsOf(Meeting.groups(1, 0, 2));
+            assertThat(groups(one)).containsExactlyInAnyOrderElementsOf(TestSwarm.groups(1, 10, 3));
+            assertThat(groups(two)).containsExactlyInAnyOrderElementsOf(TestSwarm.groups(1, 0, 2));
         }
     }
 
     @Test
     void aRunWithANewKeyDoesNotDrawWhatItSaidItself() {
         try (PeerFolder before = meeting.join(meeting.member("ada", "one", "policy"), meeting.meet())) {
-            before.publish(1, Meeting.groups(1, 0, 2));
+            before.publish(1, TestSwarm.groups(1, 0, 2));
         }
         try (PeerFolder after = meeting.join(meeting.member("bob", "one", "policy"), meeting.meet())) {
             assertThat(groups(after)).isEmpty();
-            after.publish(1, Meeting.groups(1, 0, 2));
+            after.publish(1, TestSwarm.groups(1, 0, 2));
             assertThat(meeting.files()).hasSize(1);
         }
     }
@@ -54,12 +54,12 @@ class SharedKeyTest {
     void nodesOfOneRunHearEachOtherWhoeverIsOnTheList() {
         SwarmRules choosy = meeting.meet(
                 new TrustRecipe.Keys(List.of(meeting.identity("bob").key().hex())),
-                Meeting.LIMITS,
+                TestSwarm.LIMITS,
                 Unverifiable.REFUSE,
                 "");
         try (PeerFolder left = meeting.join(meeting.member("ada", "run", "left"), choosy);
                 PeerFolder right = meeting.join(meeting.member("ada", "run", "right"), choosy)) {
-            List<SharedGroup> said = Meeting.groups(1, 0, 2).stream()
+            List<SharedGroup> said = TestSwarm.groups(1, 0, 2).stream()
                     .map(group -> group.from("left"))
                     .toList();
             left.publish(1, said);
@@ -72,7 +72,7 @@ class SharedKeyTest {
     void noJobMutesItsOwnKey() {
         try (PeerFolder one = meeting.join(meeting.member("ada", "one", "policy"), meeting.meet());
                 PeerFolder two = meeting.join(meeting.member("ada", "two", "policy"), meeting.meet())) {
-            one.publish(1, Meeting.groups(1, 0, 8));
+            one.publish(1, TestSwarm.groups(1, 0, 8));
             DrawResult drawn = two.draw(1, new Seed(1), 8);
             TreeMap<Integer, Rejection> unusable = new TreeMap<>();
             for (int place = 0; place < 8; place++) {
@@ -84,12 +84,12 @@ class SharedKeyTest {
             assertThat(settled.lines()).isEmpty();
 
             meeting.nowMillis += 1;
-            one.publish(2, Meeting.groups(2, 20, 2));
+            one.publish(2, TestSwarm.groups(2, 20, 2));
             assertThat(two.draw(2, new Seed(1), 8).groups()).hasSize(2);
         }
     }
 
     private static List<SharedGroup> groups(PeerFolder job) {
-        return Meeting.groups(job.draw(1, new Seed(1), 9));
+        return TestSwarm.groups(job.draw(1, new Seed(1), 9));
     }
 }

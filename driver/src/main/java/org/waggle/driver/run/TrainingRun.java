@@ -263,8 +263,8 @@ public final class TrainingRun {
             begunAfter = begunAfter < 0 ? finished : begunAfter;
             opening().print(session, finished, (finishedEarly || finished == part.from()) && finished > begunAfter);
             StateProtection protection = new StateProtection(session.context(), losses);
-            List<MetricsLine> lines =
-                    train(session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);
+            List<MetricsLine> lines = train(
+                    session, checkpoints, protection, startingPoint(part, manifest, session, checkpoints), trackers);
             Reports.write(storage, folder, lines);
             int last = newest(store);
             Effort effort = new Effort(last - begunAfter, Duration.between(start, Instant.now()));
@@ -281,7 +281,8 @@ public final class TrainingRun {
     private StartingPoint startingPoint(
             RunPart part, @Nullable Manifest manifest, Session session, RunCheckpoints checkpoints) {
         if (manifest != null && manifest.step() > part.from()) {
-            return new StartingPoint(part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
+            return new StartingPoint(
+                    part, checkpoints.restore(manifest), checkpoints.states(manifest), manifest.step());
         }
         checkpoints.deleteAfter(part.from());
         long updates = manifest == null ? 0 : manifest.updates();
@@ -349,10 +350,10 @@ public final class TrainingRun {
                             stop,
                             listener),
                     before);
-            try (Exchange exchange =
-                    Exchange.of(session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
-                PhaseTasks tasks =
-                        new PhaseTasks(session.context(), folder, storage, start.part()::withRewardModels, display::printLine);
+            try (Exchange exchange = Exchange.of(
+                    session.context(), new Exchange.Run(folder, finished, journal::lines, display::printLine))) {
+                PhaseTasks tasks = new PhaseTasks(
+                        session.context(), folder, storage, start.part()::withRewardModels, display::printLine);
                 tasks.deleteStaleSnapshots(schedule.phasesAfter(finished), lengths);
                 Phases phases = session.phases(tasks, store, exchange, start.states());
                 TrainingLoop loop = new TrainingLoop(phases, new Learner(session.context(), session.update()), journal);
@@ -370,8 +371,7 @@ public final class TrainingRun {
      * Runs the loop. A requested stop or a server outage leaves the state intact, so the last finished step is saved.
      */
     private void run(TrainingLoop loop, StartingPoint start, Schedule schedule, RunJournal journal) {
-        List<Step> steps =
-                schedule.between(start.finished(), start.part().to());
+        List<Step> steps = schedule.between(start.finished(), start.part().to());
         try {
             listener.start(schedule, start.finished());
             steps.stream().findFirst().ifPresent(first -> journal.start(first, start.policies()));

@@ -15,11 +15,7 @@ import org.waggle.common.spi.Plugin;
 import org.waggle.driver.phase.PhasePlugin;
 import org.waggle.executor.BuiltinPlugin;
 
-/**
- * A recipe of {@code recipes/}, read where neither its model nor its data are.
- *
- * @param file the recipe
- */
+/** A shipped recipe from {@code recipes/}, resolved without access to its model or data. */
 public record ShippedRecipe(Path file) implements ResolutionContext {
     public static final Checkpoint SMOLLM2 = new Checkpoint(
             134_515_008,
@@ -34,7 +30,7 @@ public record ShippedRecipe(Path file) implements ResolutionContext {
     public static final Path FOLDER = Path.of("..", "recipes");
     public static final ComponentRegistry REGISTRY = shippedComponents();
 
-    /** The recipe of a file's name. */
+    /** Finds a shipped recipe by file name. */
     public ShippedRecipe(String name) {
         this(FOLDER.resolve(name));
     }
@@ -44,7 +40,7 @@ public record ShippedRecipe(Path file) implements ResolutionContext {
         return new RecipeReader(REGISTRY, this).read(file.toString(), Files.readString(file), overrides);
     }
 
-    /** All that it says, as a run keeps it. */
+    /** Returns the resolved recipe as a run stores it. */
     public String complete() throws IOException {
         return new RecipeWriter(REGISTRY).write(read(List.of()));
     }

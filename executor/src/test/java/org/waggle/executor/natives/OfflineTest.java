@@ -23,8 +23,8 @@ class OfflineTest {
     @Test
     void loadingOpensNoAddressWhateverTheEnvironmentSays() throws IOException {
         List<String> unpacking = List.of("OPT_OUT_TRACKING=false", "RUST_FLAVOR=cu122", "DJL_CACHE_DIR=" + cache);
-        assertThat(Opened.by(unpacking, "tokenizer")).endsWith(NOTHING);
-        assertThat(Opened.by(List.of("OPT_OUT_TRACKING=false"), "libtorch", "tokenizer"))
+        assertThat(UrlRecorder.by(unpacking, "tokenizer")).endsWith(NOTHING);
+        assertThat(UrlRecorder.by(List.of("OPT_OUT_TRACKING=false"), "libtorch", "tokenizer"))
                 .endsWith(NOTHING);
     }
 

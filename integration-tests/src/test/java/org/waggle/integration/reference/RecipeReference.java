@@ -102,8 +102,8 @@ final class RecipeReference {
         for (RecipeSchema.Key key : RecipeSchema.keys(record)) {
             String doc = required(key.doc(), record.getName() + "." + key.name());
             String type = typeName(key.component().getGenericType(), page);
-            text.append(
-                    "| `%s` | %s | %s | %s |\n".formatted(key.name(), type, key.documentedDefault(), doc.replace("|", "\\|")));
+            text.append("| `%s` | %s | %s | %s |\n"
+                    .formatted(key.name(), type, key.documentedDefault(), doc.replace("|", "\\|")));
         }
         return text.toString();
     }

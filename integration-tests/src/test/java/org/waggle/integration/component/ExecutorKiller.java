@@ -31,7 +31,7 @@ import org.apache.spark.scheduler.SparkListenerTaskStart;
  * other: only when there are two or more, and state was updated since the last one came or went, so that each is lost
  * with copies elsewhere. It writes down what it did.
  */
-public final class Assassin extends SparkListener {
+public final class ExecutorKiller extends SparkListener {
     /** The kills, as {@link Order#toString} writes them, separated by commas. */
     private static final String ORDERS = "spark.waggle.test.kills";
 
@@ -101,7 +101,7 @@ public final class Assassin extends SparkListener {
         String all = orders.stream().map(Order::toString).collect(Collectors.joining(","));
         return List.of(
                 "--conf",
-                "spark.extraListeners=" + Assassin.class.getName(),
+                "spark.extraListeners=" + ExecutorKiller.class.getName(),
                 "--conf",
                 "%s=%s".formatted(DONE, done),
                 "--conf",
@@ -109,7 +109,7 @@ public final class Assassin extends SparkListener {
     }
 
     /** Made by Spark. */
-    public Assassin(SparkConf conf) {
+    public ExecutorKiller(SparkConf conf) {
         this(
                 Path.of(conf.get(DONE)),
                 Arrays.stream(conf.get(ORDERS).split(",")).map(Order::parse).toList(),
@@ -117,7 +117,7 @@ public final class Assassin extends SparkListener {
     }
 
     /** For an application that already has these executors. */
-    public Assassin(Path done, List<Order> orders, List<String> executors) {
+    public ExecutorKiller(Path done, List<Order> orders, List<String> executors) {
         this.done = done;
         this.orders.addAll(orders);
         living.addAll(executors);

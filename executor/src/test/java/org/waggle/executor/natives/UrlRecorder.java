@@ -15,10 +15,10 @@ import org.waggle.executor.tokenizer.CharacterTokenizer;
 import org.waggle.executor.tokenizer.Tokenizer;
 
 /** Loads native libraries in a child JVM, and prints the URLs that they try to open, without connecting. */
-final class Opened {
+final class UrlRecorder {
     private static final List<String> ADDRESSES = Collections.synchronizedList(new ArrayList<>());
 
-    private Opened() {}
+    private UrlRecorder() {}
 
     /** Loads the named libraries in order. */
     public static void main(String... libraries) {
@@ -43,7 +43,7 @@ final class Opened {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Opened.class.getName()));
+                UrlRecorder.class.getName()));
         command.addAll(Arrays.asList(libraries));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var said = process.inputReader()) {

@@ -18,7 +18,7 @@ import org.waggle.common.spi.Task;
 import org.waggle.common.storage.Storage;
 
 /** A shared swarm folder with a clock that the test controls. */
-final class Meeting {
+final class TestSwarm {
     static final PeerLimits LIMITS = new PeerLimits(64 * 1024, 16, 8, 1024, 60, 1 << 20);
     static final MuteRecipe MUTE = new MuteRecipe(4, 0, 10);
     static final String TASK = "sums";
@@ -29,19 +29,19 @@ final class Meeting {
     long nowMillis = Instant.parse("2024-03-01T12:02:00Z").toEpochMilli();
     private final Map<String, Identity> identities = new HashMap<>();
 
-    Meeting(Path local) {
+    TestSwarm(Path local) {
         this(local, new Configuration(), "file");
     }
 
-    private Meeting(Path local, Configuration configuration, String scheme) {
+    private TestSwarm(Path local, Configuration configuration, String scheme) {
         this.local = local;
         this.storage = new Storage(configuration);
         this.root = scheme + "://" + local.resolve("meeting");
     }
 
     /** Creates one on a file system that can deny access. */
-    static Meeting guarded(Path local) {
-        return new Meeting(local, GuardedFileSystem.configuration(), GuardedFileSystem.SCHEME);
+    static TestSwarm guarded(Path local) {
+        return new TestSwarm(local, GuardedFileSystem.configuration(), GuardedFileSystem.SCHEME);
     }
 
     /** Selects every examined group. */
