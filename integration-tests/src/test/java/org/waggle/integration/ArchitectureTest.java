@@ -14,27 +14,57 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    /** A little under what there is: it fails when a module, or a good part of one, isn't seen. */
-    private static final int CLASSES_AT_LEAST = 900;
+    private static final Path ROOT = Path.of("..");
+    private static final int MAX_PACKAGE_LINES = 4000;
 
     /** All other packages of ours belong to plugins. */
     private static final String[] CORE = {"org.waggle.common..", "org.waggle.executor..", "org.waggle.driver.."};
 
     private static final JavaClasses PRODUCTION = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("org.waggle");
 
     @Test
-    void theRulesSeeTheClassesOfEveryModule() {
-        assertThat(PRODUCTION).hasSizeGreaterThan(CLASSES_AT_LEAST);
-        assertThat(PRODUCTION.stream().map(ArchitectureTest::module).collect(Collectors.toSet()))
-                .contains("common", "executor", "driver", "gym", "trackers");
+    void theRulesSeeEverySourceFile() throws IOException {
+        assertThat(sources().keySet()).isNotEmpty().allMatch(PRODUCTION::contain);
+    }
+
+    @Test
+    void noPackageIsTooLargeForOneJob() throws IOException {
+        Map<String, Integer> lines = new TreeMap<>();
+        for (Map.Entry<String, Path> source : sources().entrySet()) {
+            lines.merge(PRODUCTION.get(source.getKey()).getPackageName(), Files.readAllLines(source.getValue()).size(), Integer::sum);
+        }
+        lines.values().removeIf(count -> count <= MAX_PACKAGE_LINES);
+        assertThat(lines).as("packages of more than %d lines", MAX_PACKAGE_LINES).isEmpty();
+    }
+
+    @Test
+    void pluginsUseExactlyTheListedExecutorTypes() throws IOException {
+        String prefix = "org.waggle.executor.";
+        Stream<String> listed = Files.readAllLines(ROOT.resolve("config/plugin-api.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"));
+        Set<String> used = PRODUCTION.that(resideOutsideOfPackages(CORE)).stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .map(dependency -> dependency.getTargetClass().getBaseComponentType().getName())
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> name.substring(prefix.length()).replaceFirst("\\$.*", ""))
+                .collect(Collectors.toSet());
+        assertThat(used).as("executor types that plugins use, against config/plugin-api.txt").containsExactlyInAnyOrderElementsOf(listed.toList());
     }
 
     @Test
@@ -77,8 +107,8 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheDriverAndItsStagesOfPipelinesKnowSpark() {
-        onlyIn("org.apache.spark..", "org.waggle.driver..", "org.waggle.ml..");
+    void onlyTheDriverAndItsPluginsKnowSpark() {
+        onlyIn("org.apache.spark..", "org.waggle.driver..", "org.waggle.ml..", "org.waggle.curation..");
     }
 
     @Test
@@ -106,16 +136,13 @@ class ArchitectureTest {
     @Test
     void packagesAreFreeOfCycles() {
         slices().matching("org.waggle.(*.*)..").should().beFreeOfCycles().check(PRODUCTION);
-        slices().matching("org.waggle.driver.dataset.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .check(PRODUCTION);
+        slices().matching("org.waggle.(**)").should().beFreeOfCycles().check(PRODUCTION);
     }
 
     @Test
     void onlyTheCommandLineWritesToTheTerminal() {
         NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(
-                PRODUCTION.that(not(resideInAPackage("org.waggle.driver.cli.."))));
+                PRODUCTION.that(not(resideInAPackage("org.waggle.*.cli.."))));
     }
 
     @Test
@@ -149,7 +176,19 @@ class ArchitectureTest {
                 .check(PRODUCTION);
     }
 
-    private static String module(JavaClass type) {
-        return type.getPackageName().split("\\.")[2];
+    /** Returns the main source files of all modules, by class name. */
+    private static Map<String, Path> sources() throws IOException {
+        List<Path> modules;
+        try (Stream<Path> core = Files.list(ROOT); Stream<Path> plugins = Files.list(ROOT.resolve("plugins"))) {
+            modules = Stream.concat(core, plugins).map(module -> module.resolve("src/main/java")).filter(Files::isDirectory).toList();
+        }
+        Map<String, Path> sources = new TreeMap<>();
+        for (Path module : modules) {
+            try (Stream<Path> files = Files.walk(module)) {
+                files.filter(file -> file.toString().endsWith(".java"))
+                        .forEach(file -> sources.put(module.relativize(file).toString().replace(".java", "").replace('/', '.'), file));
+            }
+        }
+        return sources;
     }
 }
