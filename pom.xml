@@ -418,16 +418,6 @@
                 <!-- These pom dependencies set the build order and pull in all plugins. -->
                 <dependency>org.waggle:waggle-application</dependency>
                 <dependency>org.waggle:waggle-plugins</dependency>
-                <!-- Found by its service file. -->
-                <dependency>org.waggle:waggle-agents</dependency>
-                <dependency>org.waggle:waggle-explore</dependency>
-                <dependency>org.waggle:waggle-flow</dependency>
-                <dependency>org.waggle:waggle-gym</dependency>
-                <dependency>org.waggle:waggle-remote</dependency>
-                <dependency>org.waggle:waggle-search</dependency>
-                <dependency>org.waggle:waggle-sql</dependency>
-                <dependency>org.waggle:waggle-testbeds</dependency>
-                <dependency>org.waggle:waggle-trackers</dependency>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
                 <!-- integration-tests has tests only, and inherits it. -->
