@@ -47,10 +47,15 @@ class ArchitectureTest {
     void noPackageIsTooLargeForOneJob() throws IOException {
         Map<String, Integer> lines = new TreeMap<>();
         for (Map.Entry<String, Path> source : sources().entrySet()) {
-            lines.merge(PRODUCTION.get(source.getKey()).getPackageName(), Files.readAllLines(source.getValue()).size(), Integer::sum);
+            lines.merge(
+                    PRODUCTION.get(source.getKey()).getPackageName(),
+                    Files.readAllLines(source.getValue()).size(),
+                    Integer::sum);
         }
         lines.values().removeIf(count -> count <= MAX_PACKAGE_LINES);
-        assertThat(lines).as("packages of more than %d lines", MAX_PACKAGE_LINES).isEmpty();
+        assertThat(lines)
+                .as("packages of more than %d lines", MAX_PACKAGE_LINES)
+                .isEmpty();
     }
 
     @Test
@@ -60,11 +65,14 @@ class ArchitectureTest {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"));
         Set<String> used = PRODUCTION.that(resideOutsideOfPackages(CORE)).stream()
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .map(dependency -> dependency.getTargetClass().getBaseComponentType().getName())
+                .map(dependency ->
+                        dependency.getTargetClass().getBaseComponentType().getName())
                 .filter(name -> name.startsWith(prefix))
                 .map(name -> name.substring(prefix.length()).replaceFirst("\\$.*", ""))
                 .collect(Collectors.toSet());
-        assertThat(used).as("executor types that plugins use, against config/plugin-api.txt").containsExactlyInAnyOrderElementsOf(listed.toList());
+        assertThat(used)
+                .as("executor types that plugins use, against config/plugin-api.txt")
+                .containsExactlyInAnyOrderElementsOf(listed.toList());
     }
 
     @Test
@@ -141,8 +149,7 @@ class ArchitectureTest {
 
     @Test
     void onlyTheCommandLineWritesToTheTerminal() {
-        NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(
-                PRODUCTION.that(not(resideInAPackage("org.waggle.*.cli.."))));
+        NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(PRODUCTION.that(not(resideInAPackage("org.waggle.*.cli.."))));
     }
 
     @Test
@@ -179,14 +186,23 @@ class ArchitectureTest {
     /** Returns the main source files of all modules, by class name. */
     private static Map<String, Path> sources() throws IOException {
         List<Path> modules;
-        try (Stream<Path> core = Files.list(ROOT); Stream<Path> plugins = Files.list(ROOT.resolve("plugins"))) {
-            modules = Stream.concat(core, plugins).map(module -> module.resolve("src/main/java")).filter(Files::isDirectory).toList();
+        try (Stream<Path> core = Files.list(ROOT);
+                Stream<Path> plugins = Files.list(ROOT.resolve("plugins"))) {
+            modules = Stream.concat(core, plugins)
+                    .map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList();
         }
         Map<String, Path> sources = new TreeMap<>();
         for (Path module : modules) {
             try (Stream<Path> files = Files.walk(module)) {
                 files.filter(file -> file.toString().endsWith(".java"))
-                        .forEach(file -> sources.put(module.relativize(file).toString().replace(".java", "").replace('/', '.'), file));
+                        .forEach(file -> sources.put(
+                                module.relativize(file)
+                                        .toString()
+                                        .replace(".java", "")
+                                        .replace('/', '.'),
+                                file));
             }
         }
         return sources;
