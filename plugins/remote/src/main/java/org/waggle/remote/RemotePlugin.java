@@ -12,4 +12,9 @@ public final class RemotePlugin implements Plugin {
     public void register(ComponentRegistry registry) {
         registry.add(Environment.class, "mcp", Mcp.class).add(Environment.class, "openenv", OpenEnv.class);
     }
+
+    @Override
+    public boolean isReplaceable() {
+        return true;
+    }
 }
