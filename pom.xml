@@ -422,6 +422,8 @@
               <ignoredNonTestScopedDependencies>
                 <!-- integration-tests has tests only, and inherits it. -->
                 <dependency>org.jspecify:jspecify</dependency>
+                <!-- jackson-databind needs it, even where only tests name its classes. -->
+                <dependency>com.fasterxml.jackson.core:jackson-core</dependency>
               </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>

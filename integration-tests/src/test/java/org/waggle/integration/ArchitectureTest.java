@@ -1,5 +1,8 @@
 package org.waggle.integration;
 
+import org.waggle.common.spi.Plugin;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
@@ -144,7 +147,8 @@ class ArchitectureTest {
     @Test
     void packagesAreFreeOfCycles() {
         slices().matching("org.waggle.(*.*)..").should().beFreeOfCycles().check(PRODUCTION);
-        slices().matching("org.waggle.(**)").should().beFreeOfCycles().check(PRODUCTION);
+        // A plugin's top package has both shared types and the class that registers its subpackages.
+slices().matching("org.waggle.(**)").should().beFreeOfCycles().ignoreDependency(assignableTo(Plugin.class), alwaysTrue()).check(PRODUCTION);
     }
 
     @Test

@@ -2,8 +2,6 @@ package org.waggle.executor.engine;
 
 import java.io.Serializable;
 import java.util.List;
-import java.util.Optional;
-import org.waggle.common.architecture.ModelDefinition;
 import org.waggle.common.data.Precision;
 
 /**

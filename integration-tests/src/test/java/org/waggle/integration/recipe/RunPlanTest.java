@@ -47,6 +47,7 @@ class RunPlanTest {
 
     @Test
     void whatAnAllocatorDecidesOnTheWayIsNotCounted() throws IOException {
+        @SuppressWarnings("UnnecessaryMethodReference") // It drops the group size that Fixed declares.
         Allocator undeclaredSize = new Fixed(8)::next;
         Recipe recipe = (Recipe) Components.replace(
                 new ShippedRecipe("arithmetic-grpo.yaml").read(List.of()), Allocator.class, any -> undeclaredSize);
