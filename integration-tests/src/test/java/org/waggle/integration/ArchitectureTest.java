@@ -1,9 +1,8 @@
 package org.waggle.integration;
 
-import org.waggle.common.spi.Plugin;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -28,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.spi.Plugin;
 
 class ArchitectureTest {
     private static final Path ROOT = Path.of("..");
@@ -148,7 +148,11 @@ class ArchitectureTest {
     void packagesAreFreeOfCycles() {
         slices().matching("org.waggle.(*.*)..").should().beFreeOfCycles().check(PRODUCTION);
         // A plugin's top package has both shared types and the class that registers its subpackages.
-slices().matching("org.waggle.(**)").should().beFreeOfCycles().ignoreDependency(assignableTo(Plugin.class), alwaysTrue()).check(PRODUCTION);
+        slices().matching("org.waggle.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(assignableTo(Plugin.class), alwaysTrue())
+                .check(PRODUCTION);
     }
 
     @Test
