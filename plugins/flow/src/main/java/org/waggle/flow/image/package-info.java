@@ -1,4 +1,4 @@
-/** Images as numbers and as files. */
+/** Images as numbers and as files, and the interfaces of their rewards. */
 @NullMarked
 package org.waggle.flow.image;
 
