@@ -20,8 +20,7 @@ REWARD = "{type: sql-result, tables: [../shared/sales]}"
 
 
 def test_every_subcommand_is_classified(on_cluster):
-    annotations = on_cluster.jvm.org.waggle.driver.cli.Main().getClass().getAnnotations()
-    names = {command.getAnnotations()[0].name() for command in annotations[0].subcommands()}
+    names = set(on_cluster.jvm.org.waggle.driver.cli.Main.commandLine().getSubcommands())
 
     assert {name for name in names if f"test_{name.replace('-', '_')}" not in globals()} == WITHOUT_SPARK
     assert [name for name in WITHOUT_SPARK if "--master" in on_cluster(name, "--help")] == []
