@@ -47,7 +47,7 @@ final class StreamedDecoding implements DecodingSession {
 
     private String complete(String text) {
         int end = Math.max(0, text.length() - held);
-        while (end > 0 && text.charAt(end - 1) == INCOMPLETE) {
+        while (end > 0 && (text.charAt(end - 1) == INCOMPLETE || Character.isHighSurrogate(text.charAt(end - 1)))) {
             end--;
         }
         return text.substring(0, end);

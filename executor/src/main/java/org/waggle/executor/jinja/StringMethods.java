@@ -44,7 +44,7 @@ final class StringMethods {
                     "index",
                     (text, arguments) -> present(codePointIndex(text, text.indexOf(arguments.text(0, "sub"))))),
             Map.entry("count", (text, arguments) -> (long) count(text, arguments.text(0, "sub"))),
-            Map.entry("zfill", (text, arguments) -> filled(text, "0", arguments)),
+            Map.entry("zfill", StringMethods::zeroFilled),
             Map.entry("rjust", (text, arguments) -> filled(text, arguments.text(1, "fillchar", " "), arguments)),
             Map.entry("isdigit", (text, arguments) -> all(text, Character::isDigit)),
             Map.entry("isnumeric", (text, arguments) -> all(text, Character::isDigit)),
@@ -173,6 +173,12 @@ final class StringMethods {
             count++;
         }
         return count;
+    }
+
+    private static String zeroFilled(String text, Arguments arguments) {
+        String filled = filled(text, "0", arguments);
+        int sign = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
+        return text.substring(0, sign) + filled.substring(0, filled.length() - text.length()) + text.substring(sign);
     }
 
     private static String filled(String text, String with, Arguments arguments) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.common.data.SamplingSettings;
 import org.waggle.common.spi.DecodingSession;
 import org.waggle.common.spi.Draw;
@@ -58,11 +60,12 @@ class StreamedDecodingTest {
         public void close() {}
     }
 
-    @Test
-    void aCharacterOfSeveralTokensIsHandedOverWhole() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aCharacterOfSeveralTokensIsHandedOverWhole(int held) {
         List<String> pieces = new ArrayList<>();
         String text = "aé👩!";
-        try (StreamedDecoding streamed = new StreamedDecoding(new Bytes(text), pieces::add, 0)) {
+        try (StreamedDecoding streamed = new StreamedDecoding(new Bytes(text), pieces::add, held)) {
             for (int i = 0; i < text.getBytes(UTF_8).length; i++) {
                 streamed.step(new int[] {0}, new float[] {0}, GREEDY);
             }

@@ -53,6 +53,12 @@ class TemplateTest {
     }
 
     @Test
+    void zerosAreInsertedAfterASign() {
+        assertThat(rendered("{{ '-7'.zfill(4) }} {{ '+7'.zfill(1) }} {{ '0-7'.zfill(4) }}"))
+                .isEqualTo("-007 +7 00-7");
+    }
+
+    @Test
     void aStringsWidthMayContainAZero() {
         assertThat(rendered("{{ '%10s|%03s' % ('a', 'b') }}")).isEqualTo("         a|  b");
     }
