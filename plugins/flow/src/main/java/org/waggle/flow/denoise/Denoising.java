@@ -15,8 +15,8 @@ import org.waggle.common.spi.Sampler;
 import org.waggle.common.spi.Sampler.Request;
 import org.waggle.common.spi.Sampler.Rollout;
 import org.waggle.common.spi.StepContext;
-import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
+import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
 /** A rollout of a diffusion policy, with what its samplers share: paths, rewards and costs. */

@@ -1,4 +1,4 @@
-/** Images as numbers and as files, and the interfaces of their rewards. */
+/** Images as numbers and as files. */
 @NullMarked
 package org.waggle.flow.image;
 

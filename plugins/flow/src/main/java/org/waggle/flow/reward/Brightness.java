@@ -4,7 +4,6 @@ import java.util.List;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
-import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.schedule.Vectors;
 

@@ -10,7 +10,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Reward;
-import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.schedule.Vectors;
 

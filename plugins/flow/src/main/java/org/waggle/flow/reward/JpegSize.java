@@ -8,7 +8,6 @@ import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.image.ImageFiles;
-import org.waggle.flow.image.ImageReward;
 
 /** DDPO's compressibility (arXiv:2305.13301). The JDK's encoder writes a few bytes more or less than Pillow's. */
 @Doc("Images: minus the size of the JPEG file in kB. A negative weight rewards detail instead.")

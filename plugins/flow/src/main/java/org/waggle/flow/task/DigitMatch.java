@@ -5,7 +5,7 @@ import org.waggle.common.data.Doc;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.flow.image.Image;
-import org.waggle.flow.image.ImageReward;
+import org.waggle.flow.reward.ImageReward;
 import org.waggle.flow.schedule.Vectors;
 
 /** A nearest-neighbor classifier over the real digits, for evaluating a model that is trained on another reward. */

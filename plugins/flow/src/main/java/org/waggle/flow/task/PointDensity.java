@@ -8,8 +8,8 @@ import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.RunException;
-import org.waggle.flow.image.DifferentiableReward;
 import org.waggle.flow.image.Image;
+import org.waggle.flow.reward.DifferentiableReward;
 import org.waggle.flow.schedule.Vectors;
 
 /**

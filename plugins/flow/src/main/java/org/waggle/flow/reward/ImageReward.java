@@ -1,4 +1,4 @@
-package org.waggle.flow.image;
+package org.waggle.flow.reward;
 
 import java.util.List;
 import java.util.Set;
@@ -8,6 +8,7 @@ import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.spi.Reward;
 import org.waggle.common.spi.StepContext;
+import org.waggle.flow.image.Image;
 
 /** A reward that scores decoded outputs. */
 public interface ImageReward extends Reward {
