@@ -1,5 +1,6 @@
 package org.waggle.integration.api;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -30,18 +31,21 @@ import org.waggle.common.spi.Component;
 class ReleasedApiTest {
     private static final Path RELEASED = Path.of("../config/released-api.txt");
 
-    /** The promised packages, and the types that their signatures name. */
+    /** The promised packages, and the other types that users' components need. */
     private static final List<String> API = List.of(
-            "org.waggle.common.spi.",
-            "org.waggle.common.data.",
-            "org.waggle.common.failure.",
-            "org.waggle.ml.",
-            "org.waggle.common.architecture.",
-            "org.waggle.common.storage.SerializableStorage");
+            "org.waggle.common.spi",
+            "org.waggle.common.data",
+            "org.waggle.common.failure",
+            "org.waggle.ml",
+            "org.waggle.common.architecture",
+            "org.waggle.common.storage.SerializableStorage",
+"org.waggle.common.storage.Storage", "org.waggle.common.episode.Chats", "org.waggle.explore.environment.StepSimulator", "org.waggle.explore.environment.Simulator", "org.waggle.explore.nap.BlackBox","org.waggle.flow.image.Image", "org.waggle.flow.reward.ImageReward", "org.waggle.flow.reward.DifferentiableReward");
+
+    private static final Pattern API_FILES = Pattern.compile(".*/(%s)[/$.].*".formatted(String.join("|", API).replace('.', '/')));
 
     private static final ClassFileImporter IMPORTER = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> API.stream().anyMatch(name -> location.contains(name.replace('.', '/'))));
+            .withImportOption(location -> location.matches(API_FILES));
 
     private static final JavaClasses CURRENT = IMPORTER.importPackages("org.waggle");
 
