@@ -91,8 +91,8 @@ __all__ = [
 
 
 class ActiveRewardModel(PairsPhase):
-    """Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which its members
-    disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
+    """Experimental. Active learning for a reward model ensemble. Trains only on the half of the labelled pairs on which
+    its members disagree most. Requires an earlier score phase that scores the pairs with the ensemble.
 
     Paper: Making RL with Preference-based Feedback Efficient via Randomization, arXiv:2310.14554
 
@@ -106,8 +106,8 @@ class ActiveRewardModel(PairsPhase):
 
 
 class AdaptiveCompute(RlPhase):
-    """Teaches the policy to predict whether starting over would give a better completion. The sampler adaptive-compute
-    then needs no reward model.
+    """Experimental. Teaches the policy to predict whether starting over would give a better completion. The sampler
+    adaptive-compute then needs no reward model.
 
     Paper: Adaptive Inference-Time Compute, arXiv:2410.02725
 
@@ -139,8 +139,8 @@ class AttributeRewardModel(LabelledPhase):
 
 
 class Awr(RlPhase):
-    """Advantage-weighted regression (AWR). Fine-tunes on every completion with a weight that grows exponentially with its
-    reward.
+    """Experimental. Advantage-weighted regression (AWR). Fine-tunes on every completion with a weight that grows
+    exponentially with its reward.
 
     Paper: Advantage-Weighted Regression, arXiv:1910.00177
 
@@ -157,8 +157,8 @@ class Awr(RlPhase):
 
 
 class B2Diffurl(RlPhase):
-    """Policy gradients for diffusion models with a sparse reward. Samples branch from a shared prefix, the best and worst
-    of each branch are trained, and the trained steps grow backwards from the last ones.
+    """Experimental. Policy gradients for diffusion models with a sparse reward. Samples branch from a shared prefix, the
+    best and worst of each branch are trained, and the trained steps grow backwards from the last ones.
 
     Paper: B²-DiffuRL, arXiv:2503.11240
 
@@ -174,7 +174,8 @@ class B2Diffurl(RlPhase):
 
 
 class BestOfN(RlPhase):
-    """Best-of-N fine-tuning. Trains on the highest-reward of 10 completions per prompt, even if it is incorrect.
+    """Experimental. Best-of-N fine-tuning. Trains on the highest-reward of 10 completions per prompt, even if it is
+    incorrect.
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
@@ -191,8 +192,8 @@ class BestOfN(RlPhase):
 
 
 class BestOfNNegative(RlPhase):
-    """Best-of-N fine-tuning with a negative gradient. Of 10 completions per prompt, raises the likelihood of the best and,
-    with a smaller weight, lowers that of the worst.
+    """Experimental. Best-of-N fine-tuning with a negative gradient. Of 10 completions per prompt, raises the likelihood of
+    the best and, with a smaller weight, lowers that of the worst.
 
     Paper: Preference Fine-Tuning of LLMs Should Leverage Suboptimal, On-Policy Data, arXiv:2404.14367
 
@@ -227,8 +228,8 @@ class Cispo(RlPhase):
 
 
 class D3s(RlPhase):
-    """GRPO with dynamic down-sampling of completions and tokens (D3S). Keeps the completions that maximize advantage
-    variance and their most informative tokens. Both fractions grow during training.
+    """Experimental. GRPO with dynamic down-sampling of completions and tokens (D3S). Keeps the completions that maximize
+    advantage variance and their most informative tokens. Both fractions grow during training.
 
     Paper: Dynamic Dual-Level Down-Sampling, arXiv:2509.22115
 
@@ -280,8 +281,8 @@ class Ddpo(RlPhase):
 
 
 class Directional(RlPhase):
-    """Directional Preference Alignment (DPA). Fine-tunes on the best completion under the reward weights stated in the
-    prompt, so one policy learns all trade-offs between two rewards. Requires the directional task.
+    """Experimental. Directional Preference Alignment (DPA). Fine-tunes on the best completion under the reward weights
+    stated in the prompt, so one policy learns all trade-offs between two rewards. Requires the directional task.
 
     Paper: Directional Preference Alignment, arXiv:2402.18571
 
@@ -345,8 +346,9 @@ class DrGrpo(RlPhase):
 
 
 class EconProverHeads(RlPhase):
-    """GRPO that specializes each prefix of the sampler econ-prover, for diverse parallel samples (EconProver). Half of a
-    prefix's prompts are of one difficulty, as the preceding sample phase measures it, and half are of any.
+    """Experimental. GRPO that specializes each prefix of the sampler econ-prover, for diverse parallel samples
+    (EconProver). Half of a prefix's prompts are of one difficulty, as the preceding sample phase measures it, and half
+    are of any.
 
     Paper: EconProver, arXiv:2509.12603
 
@@ -363,8 +365,9 @@ class EconProverHeads(RlPhase):
 
 
 class EconProverSwitch(PairsPhase):
-    """DPO that teaches the policy to reason only where it must (EconProver). The preceding sample phase needs the sampler
-    econ-prover with two shown prefixes, the direct mode's first. A reward of at least 1 counts as solved.
+    """Experimental. DPO that teaches the policy to reason only where it must (EconProver). The preceding sample phase
+    needs the sampler econ-prover with two shown prefixes, the direct mode's first. A reward of at least 1 counts as
+    solved.
 
     Paper: EconProver, arXiv:2509.12603
 
@@ -378,9 +381,9 @@ class EconProverSwitch(PairsPhase):
 
 
 class Eef(SftPhase):
-    """Exploring Expert Failures (EEF). SFT on what all earlier eef-explore phases found: the expert's successes, the
-    policy's solutions with the expert turns that made them possible, and recoveries from the expert's errors. Other
-    expert turns are masked.
+    """Experimental. Exploring Expert Failures (EEF). SFT on what all earlier eef-explore phases found: the expert's
+    successes, the policy's solutions with the expert turns that made them possible, and recoveries from the expert's
+    errors. Other expert turns are masked.
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
@@ -394,8 +397,8 @@ class Eef(SftPhase):
 
 
 class EefExplore(RlPhase):
-    """The exploration phase of EEF. Restarts the policy from six states of each failed expert trajectory, without
-    training. Follow it with an eef phase.
+    """Experimental. The exploration phase of EEF. Restarts the policy from six states of each failed expert trajectory,
+    without training. Follow it with an eef phase.
 
     Paper: Exploring Expert Failures Improves LLM Agent Tuning, arXiv:2504.13145
 
@@ -412,8 +415,8 @@ class EefExplore(RlPhase):
 
 
 class EntropySft(SftPhase):
-    """Entropy-preserving SFT, the cold start for light-if. Trains only on the tokens whose loss is highest relative to the
-    policy's entropy.
+    """Experimental. Entropy-preserving SFT, the cold start for light-if. Trains only on the tokens whose loss is highest
+    relative to the policy's entropy.
 
     Paper: Light-IF, arXiv:2508.03178
 
@@ -444,9 +447,9 @@ class FlowGrpo(RlPhase):
 
 
 class GRa(RlPhase):
-    """Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count only if the
-    reward named outcome is at least 0.5. That threshold suits outcome levels such as 0 (nothing submitted), 0.1
-    (empty), 0.5 (wrong) and 1 (correct).
+    """Experimental. Gated reward accumulation (G-RA). GRPO in which an episode's other rewards, penalties included, count
+    only if the reward named outcome is at least 0.5. That threshold suits outcome levels such as 0 (nothing submitted),
+    0.1 (empty), 0.5 (wrong) and 1 (correct).
 
     Paper: Gated Reward Accumulation, arXiv:2508.10548
 
@@ -463,8 +466,8 @@ class GRa(RlPhase):
 
 
 class G2rpo(RlPhase):
-    """Granular GRPO for flow models. Each sample perturbs a single step of a shared deterministic path, and is scored
-    after finishing it at several step sizes.
+    """Experimental. Granular GRPO for flow models. Each sample perturbs a single step of a shared deterministic path, and
+    is scored after finishing it at several step sizes.
 
     Paper: G²RPO, arXiv:2510.01982
 
@@ -517,8 +520,8 @@ class Gspo(RlPhase):
 
 
 class GuiG1(RlPhase):
-    """GRPO for GUI grounding, with difficulty weights and without length bias (GUI-G1). The reward named difficulty
-    weights each prompt's loss; give it weight 0 in the composer.
+    """Experimental. GRPO for GUI grounding, with difficulty weights and without length bias (GUI-G1). The reward named
+    difficulty weights each prompt's loss; give it weight 0 in the composer.
 
     Paper: GUI-G1, arXiv:2505.15810
 
@@ -535,8 +538,8 @@ class GuiG1(RlPhase):
 
 
 class Gvm(RlPhase):
-    """RAFT++ with gradient variance minimization (GVM). Samples 8 completions per prompt, then allocates as many again
-    where they reduce gradient variance most. Hard prompts get more, unsolved prompts none.
+    """Experimental. RAFT++ with gradient variance minimization (GVM). Samples 8 completions per prompt, then allocates as
+    many again where they reduce gradient variance most. Hard prompts get more, unsolved prompts none.
 
     Paper: Gradient Variance Minimization, arXiv:2505.02391
 
@@ -553,8 +556,8 @@ class Gvm(RlPhase):
 
 
 class Hicogen(RlPhase):
-    """Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and relation levels.
-    You provide the channels of each level.
+    """Experimental. Flow-GRPO with noise that decays over the denoising steps, and a reward with global, subject and
+    relation levels. You provide the channels of each level.
 
     Paper: HiCoGen, arXiv:2511.19965
 
@@ -570,8 +573,8 @@ class Hicogen(RlPhase):
 
 
 class InstructVideo(RlPhase):
-    """Reward fine-tuning as editing: noises the task's own clips, denoises them, and backpropagates a differentiable
-    reward through the last step. Use the reward frames for the paper's segments and attenuation.
+    """Experimental. Reward fine-tuning as editing: noises the task's own clips, denoises them, and backpropagates a
+    differentiable reward through the last step. Use the reward frames for the paper's segments and attenuation.
 
     Paper: InstructVideo, arXiv:2312.12490
 
@@ -602,8 +605,8 @@ class Ipo(PairsPhase):
 
 
 class JudgeSft(SftPhase):
-    """SFT of an LLM judge on generated critiques and rubrics. Reads those that a critiques, open-rubrics or process-judge
-    reward kept in the latest phase with such a reward.
+    """Experimental. SFT of an LLM judge on generated critiques and rubrics. Reads those that a critiques, open-rubrics or
+    process-judge reward kept in the latest phase with such a reward.
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495; OpenRubrics, arXiv:2510.07743
 
@@ -629,8 +632,8 @@ class Labelled(LabelledPhase):
 
 
 class LightIf(RlPhase):
-    """GRPO for verifiable instruction following (Light-IF). Rewards length in correct completions, penalizes it in
-    incorrect ones, and adds a token-level entropy bonus.
+    """Experimental. GRPO for verifiable instruction following (Light-IF). Rewards length in correct completions, penalizes
+    it in incorrect ones, and adds a token-level entropy bonus.
 
     Paper: Light-IF, arXiv:2508.03178
 
@@ -647,8 +650,8 @@ class LightIf(RlPhase):
 
 
 class Luce(RlPhase):
-    """Self-training on curated samples. Fine-tunes on one of 4 completions per prompt, sampled from a softmax over rewards
-    (Luce's choice rule). Interleave sft phases to mix in real data.
+    """Experimental. Self-training on curated samples. Fine-tunes on one of 4 completions per prompt, sampled from a
+    softmax over rewards (Luce's choice rule). Interleave sft phases to mix in real data.
 
     Paper: Self-Consuming Generative Models with Curated Data, arXiv:2407.09499
 
@@ -665,8 +668,8 @@ class Luce(RlPhase):
 
 
 class MasterRm(SftPhase):
-    """SFT of an LLM judge with adversarial negatives (Master-RM). Adds completions cut after their first sentence,
-    labelled incorrect, so that the judge rejects empty reasoning openers.
+    """Experimental. SFT of an LLM judge with adversarial negatives (Master-RM). Adds completions cut after their first
+    sentence, labelled incorrect, so that the judge rejects empty reasoning openers.
 
     Paper: One Token to Fool LLM-as-a-Judge, arXiv:2507.08794
 
@@ -680,8 +683,8 @@ class MasterRm(SftPhase):
 
 
 class MetaRewardModel(LabelledPhase):
-    """Trains a reward model to predict whether an LLM judge's critique is correct (SPCT). Reads the critiques of the
-    latest phase with a critiques reward. Use the result in a reward of type meta-votes.
+    """Experimental. Trains a reward model to predict whether an LLM judge's critique is correct (SPCT). Reads the
+    critiques of the latest phase with a critiques reward. Use the result in a reward of type meta-votes.
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
@@ -695,8 +698,8 @@ class MetaRewardModel(LabelledPhase):
 
 
 class MetaRm(PairsPhase):
-    """Adapts a reward model to a policy's completions without new labels (MetaRM). Requires a score phase on labelled
-    pairs, and a sample phase of the policy, whose completions it pairs up.
+    """Experimental. Adapts a reward model to a policy's completions without new labels (MetaRM). Requires a score phase on
+    labelled pairs, and a sample phase of the policy, whose completions it pairs up.
 
     Paper: Secrets of RLHF in Large Language Models Part II: Reward Modeling, arXiv:2401.06080
 
@@ -728,8 +731,9 @@ class MultiTurn(RlPhase):
 
 
 class Oni(RlPhase):
-    """PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named policy, labels
-    the observations of episodes as helpful or not, and a classifier distills the labels into turn rewards.
+    """Experimental. PPO with online intrinsic rewards from LLM feedback (ONI). An LLM judge, by default the model named
+    policy, labels the observations of episodes as helpful or not, and a classifier distills the labels into turn
+    rewards.
 
     Paper: Online Intrinsic Rewards for Decision Making Agents from Large Language Model Feedback, arXiv:2410.23022
 
@@ -773,8 +777,8 @@ class Pairs(PairsPhase):
 
 
 class PfPpo(RlPhase):
-    """Policy filtration for noisy reward models (PF-PPO), with group-relative advantages. Resamples 5 completions per
-    prompt with replacement, favouring the best.
+    """Experimental. Policy filtration for noisy reward models (PF-PPO), with group-relative advantages. Resamples 5
+    completions per prompt with replacement, favouring the best.
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
@@ -791,8 +795,8 @@ class PfPpo(RlPhase):
 
 
 class PfPpoCritic(RlPhase):
-    """Policy filtration for noisy reward models (PF-PPO), with a critic. Resamples 5 completions per prompt with
-    replacement, favouring the best, and estimates their advantages with GAE.
+    """Experimental. Policy filtration for noisy reward models (PF-PPO), with a critic. Resamples 5 completions per prompt
+    with replacement, favouring the best, and estimates their advantages with GAE.
 
     Paper: Policy Filtration in RLHF, arXiv:2409.06957
 
@@ -809,9 +813,9 @@ class PfPpoCritic(RlPhase):
 
 
 class Polar(PairsPhase):
-    """Reward model pre-training by policy discrimination (POLAR). Given a reference completion, the model learns without
-    labels to prefer a completion from the same policy. Requires a sample phase for each policy of the pool; fine-tune
-    on labelled pairs afterwards.
+    """Experimental. Reward model pre-training by policy discrimination (POLAR). Given a reference completion, the model
+    learns without labels to prefer a completion from the same policy. Requires a sample phase for each policy of the
+    pool; fine-tune on labelled pairs afterwards.
 
     Paper: Pre-Trained Policy Discriminators are General Reward Models, arXiv:2507.05197
 
@@ -879,8 +883,8 @@ class RaftPlusPlus(RlPhase):
 
 
 class Rdd(RlPhase):
-    """PPO with an exploration bonus by random distribution distillation (RDD). A predictor learns noisy targets around a
-    random network of each observation, so that its error estimates 1 / visits.
+    """Experimental. PPO with an exploration bonus by random distribution distillation (RDD). A predictor learns noisy
+    targets around a random network of each observation, so that its error estimates 1 / visits.
 
     Paper: Exploration by Random Distribution Distillation, arXiv:2505.11044
 
@@ -897,8 +901,9 @@ class Rdd(RlPhase):
 
 
 class Redi(PairsPhase):
-    """Reinforcement distillation (REDI) from correct and incorrect teacher traces. Raises the likelihood of the chosen
-    trace and, with a smaller weight, lowers that of the rejected one. Run it after SFT; it needs no reference model.
+    """Experimental. Reinforcement distillation (REDI) from correct and incorrect teacher traces. Raises the likelihood of
+    the chosen trace and, with a smaller weight, lowers that of the rejected one. Run it after SFT; it needs no
+    reference model.
 
     Paper: Harnessing Negative Signals, arXiv:2505.24850
 
@@ -930,8 +935,8 @@ class Reinforce(RlPhase):
 
 
 class ReinforceAda(RlPhase):
-    """GRPO with adaptive sampling (Reinforce-Ada). Samples up to 32 completions per prompt until 2 are correct and 2
-    incorrect, then trains on those with the mean reward of all as the baseline.
+    """Experimental. GRPO with adaptive sampling (Reinforce-Ada). Samples up to 32 completions per prompt until 2 are
+    correct and 2 incorrect, then trains on those with the mean reward of all as the baseline.
 
     Paper: Reinforce-Ada, arXiv:2510.04996
 
@@ -983,8 +988,8 @@ class ReinforceRej(RlPhase):
 
 
 class Rere(RlPhase):
-    """GRPO for generative recommendation (ReRe). Constrained beam search returns distinct valid items, and wrong ones are
-    penalized by their rank. Set sampler.labels to the catalog.
+    """Experimental. GRPO for generative recommendation (ReRe). Constrained beam search returns distinct valid items, and
+    wrong ones are penalized by their rank. Set sampler.labels to the catalog.
 
     Paper: Reinforced Preference Optimization for Recommendation, arXiv:2510.12211
 
@@ -1001,8 +1006,8 @@ class Rere(RlPhase):
 
 
 class Rescore(RlPhase):
-    """Scores the completions of the first sample phase again, so that the current judge rates the past completions of
-    temporal-self-rewarding. Set steps times problems to their number.
+    """Experimental. Scores the completions of the first sample phase again, so that the current judge rates the past
+    completions of temporal-self-rewarding. Set steps times problems to their number.
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
@@ -1066,9 +1071,9 @@ class Rloo(RlPhase):
 
 
 class Rlvr(RlPhase):
-    """Reinforcement learning with verifiable rewards (RLVR), the last stage of TÜLU 3. PPO with the KL penalty in each
-    token's reward. The coefficient suits a reward of 10 for a correct answer; advantage.initial-critic starts the
-    critic from a reward model.
+    """Experimental. Reinforcement learning with verifiable rewards (RLVR), the last stage of TÜLU 3. PPO with the KL
+    penalty in each token's reward. The coefficient suits a reward of 10 for a correct answer; advantage.initial-critic
+    starts the critic from a reward model.
 
     Paper: TÜLU 3, arXiv:2411.15124
 
@@ -1085,8 +1090,9 @@ class Rlvr(RlPhase):
 
 
 class Rpo(RlPhase):
-    """Subject-driven fine-tuning of a diffusion model: the denoising loss on reference images, plus DPO against generated
-    ones with labels drawn from the reward. For early stopping, evaluate the reward clip with image-weight 0.3.
+    """Experimental. Subject-driven fine-tuning of a diffusion model: the denoising loss on reference images, plus DPO
+    against generated ones with labels drawn from the reward. For early stopping, evaluate the reward clip with
+    image-weight 0.3.
 
     Paper: Subject-driven Text-to-Image Generation via Preference-based Reinforcement Learning, arXiv:2407.12164
 
@@ -1102,9 +1108,9 @@ class Rpo(RlPhase):
 
 
 class Rso(RlPhase):
-    """Statistical rejection sampling optimization (RSO). Accepts 8 of 64 completions per prompt to approximate the optimal
-    policy, and runs DPO on the 4 resulting pairs. For the paper's offline setting, train on the recorded completions of
-    a sample phase.
+    """Experimental. Statistical rejection sampling optimization (RSO). Accepts 8 of 64 completions per prompt to
+    approximate the optimal policy, and runs DPO on the 4 resulting pairs. For the paper's offline setting, train on the
+    recorded completions of a sample phase.
 
     Paper: Statistical Rejection Sampling Improves Preference Optimization, arXiv:2309.06657
 
@@ -1156,8 +1162,8 @@ class Score(RlPhase):
 
 
 class SelfRewarding(PairsPhase):
-    """Iterative DPO on the policy's own completions. Pairs the best and worst completion per prompt from the preceding
-    sample phase; repeat both phases with rounds.
+    """Experimental. Iterative DPO on the policy's own completions. Pairs the best and worst completion per prompt from the
+    preceding sample phase; repeat both phases with rounds.
 
     Paper: Self-Rewarding Language Models, arXiv:2401.10020
 
@@ -1171,8 +1177,8 @@ class SelfRewarding(PairsPhase):
 
 
 class Selm(RlPhase):
-    """Online DPO with an exploration bonus (SELM). Lowers the likelihood of the policy's typical completion. One step is
-    one iteration of the paper, with 160 updates; lower mini-batches if you lower problems.
+    """Experimental. Online DPO with an exploration bonus (SELM). Lowers the likelihood of the policy's typical completion.
+    One step is one iteration of the paper, with 160 updates; lower mini-batches if you lower problems.
 
     Paper: Self-Exploring Language Models, arXiv:2405.19332
 
@@ -1233,8 +1239,8 @@ class Slic(PairsPhase):
 
 
 class SparkCoevo(RlPhase):
-    """Co-trains the policy as its own LLM judge (SPARK). The policy learns to judge its latest completions, labelled by
-    their rewards. Alternate it with an RL phase in rounds.
+    """Experimental. Co-trains the policy as its own LLM judge (SPARK). The policy learns to judge its latest completions,
+    labelled by their rewards. Alternate it with an RL phase in rounds.
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
@@ -1251,8 +1257,8 @@ class SparkCoevo(RlPhase):
 
 
 class SparkPairwise(RlPhase):
-    """Co-trains the policy to compare a correct and an incorrect one of its latest completions (SPARK). The pairwise
-    counterpart of spark-coevo; its judge sets compares.
+    """Experimental. Co-trains the policy to compare a correct and an incorrect one of its latest completions (SPARK). The
+    pairwise counterpart of spark-coevo; its judge sets compares.
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
@@ -1269,8 +1275,8 @@ class SparkPairwise(RlPhase):
 
 
 class SparkReflect(RlPhase):
-    """Trains the policy with RL to correct its latest incorrect completions (SPARK). Half of the prompts show the whole
-    completion, and half its last line. Uses the recipe's rewards.
+    """Experimental. Trains the policy with RL to correct its latest incorrect completions (SPARK). Half of the prompts
+    show the whole completion, and half its last line. Uses the recipe's rewards.
 
     Paper: Synergistic Policy And Reward Co-Evolving Framework, arXiv:2509.22624
 
@@ -1287,8 +1293,8 @@ class SparkReflect(RlPhase):
 
 
 class SparkStepwise(LabelledPhase):
-    """Trains a process reward model without ground truth. Step labels are the majority votes of an LLM judge, read from an
-    earlier phase's reward named votes.
+    """Experimental. Trains a process reward model without ground truth. Step labels are the majority votes of an LLM
+    judge, read from an earlier phase's reward named votes.
 
     Paper: Stepwise Process-Aware Rewards for Reference-Free RL, arXiv:2512.03244
 
@@ -1302,8 +1308,8 @@ class SparkStepwise(LabelledPhase):
 
 
 class Spct(RlPhase):
-    """Trains an LLM judge with RL to grade the chosen completion higher (SPCT). Follows judge-sft on the judge's own
-    correct critiques.
+    """Experimental. Trains an LLM judge with RL to grade the chosen completion higher (SPCT). Follows judge-sft on the
+    judge's own correct critiques.
 
     Paper: Inference-Time Scaling for Generalist Reward Modeling, arXiv:2504.02495
 
@@ -1320,9 +1326,9 @@ class Spct(RlPhase):
 
 
 class TemporalSelfRewarding(PairsPhase):
-    """Self-rewarding DPO with past and future completions. Rejected is the worst completion of the first or latest sample
-    phase; a rescore phase updates the first one's scores. Chosen is the best of the latest, or of a look-ahead copy
-    sampled in a phase named future.
+    """Experimental. Self-rewarding DPO with past and future completions. Rejected is the worst completion of the first or
+    latest sample phase; a rescore phase updates the first one's scores. Chosen is the best of the latest, or of a
+    look-ahead copy sampled in a phase named future.
 
     Paper: Temporal Self-Rewarding Language Models, arXiv:2508.06026
 
@@ -1336,8 +1342,8 @@ class TemporalSelfRewarding(PairsPhase):
 
 
 class ToolRl(RlPhase):
-    """GRPO for tool calling, with groups of 4 (ToolRL). Use it with the tool-calls reward, which gives partial credit and
-    shifts weight from format to correctness.
+    """Experimental. GRPO for tool calling, with groups of 4 (ToolRL). Use it with the tool-calls reward, which gives
+    partial credit and shifts weight from format to correctness.
 
     Paper: ToolRL, arXiv:2504.13958
 
@@ -1354,8 +1360,8 @@ class ToolRl(RlPhase):
 
 
 class TreeRpo(RlPhase):
-    """GRPO for flow models on a binary tree of noise over a sliding window of steps, with regression towards the best
-    path.
+    """Experimental. GRPO for flow models on a binary tree of noise over a sliding window of steps, with regression towards
+    the best path.
 
     Paper: Dynamic-TreeRPO, arXiv:2509.23352
 
@@ -1371,8 +1377,8 @@ class TreeRpo(RlPhase):
 
 
 class TuluDpo(PairsPhase):
-    """Length-normalized DPO on on-policy and off-policy pairs, as in TÜLU 3. Pools each prompt's completions from all
-    earlier sample and score phases, of any model. The best is chosen, and an arbitrary worse one is rejected.
+    """Experimental. Length-normalized DPO on on-policy and off-policy pairs, as in TÜLU 3. Pools each prompt's completions
+    from all earlier sample and score phases, of any model. The best is chosen, and an arbitrary worse one is rejected.
 
     Paper: TÜLU 3, arXiv:2411.15124
 
@@ -1386,9 +1392,9 @@ class TuluDpo(PairsPhase):
 
 
 class UnifiedRewardThink(RlPhase):
-    """Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them from earlier
-    phases with a reward named right. For a judge that reasons, set rewards to both right and the paper's format reward,
-    format-tags: a phase's rewards replace these.
+    """Experimental. Trains an LLM judge with RL on the examples that it misjudged, and a tenth of the others. Reads them
+    from earlier phases with a reward named right. For a judge that reasons, set rewards to both right and the paper's
+    format reward, format-tags: a phase's rewards replace these.
 
     Paper: Unified Multimodal Chain-of-Thought Reward Model, arXiv:2505.03318
 
@@ -1405,9 +1411,9 @@ class UnifiedRewardThink(RlPhase):
 
 
 class Upo(PairsPhase):
-    """Uncertainty-enhanced preference optimization (UPO). Runs DPO on the policy's own completions, ranked by a reward
-    model ensemble. Trains mostly on the pairs that the ensemble is certain of, smooths labels by uncertainty, and mixes
-    in the labelled pairs of any earlier score phase.
+    """Experimental. Uncertainty-enhanced preference optimization (UPO). Runs DPO on the policy's own completions, ranked
+    by a reward model ensemble. Trains mostly on the pairs that the ensemble is certain of, smooths labels by
+    uncertainty, and mixes in the labelled pairs of any earlier score phase.
 
     Paper: Self-Evolutionary Large Language Models through Uncertainty-Enhanced Preference Optimization,
     arXiv:2409.11212
@@ -1422,8 +1428,8 @@ class Upo(PairsPhase):
 
 
 class Vas(LabelledPhase):
-    """Trains the value model of value-augmented sampling (VAS) on the preceding sample phase, whose rewards it scales to
-    [0, 1]. Use the result in a reward of type value, with the sampler vas.
+    """Experimental. Trains the value model of value-augmented sampling (VAS) on the preceding sample phase, whose rewards
+    it scales to [0, 1]. Use the result in a reward of type value, with the sampler vas.
 
     Paper: Value Augmented Sampling, arXiv:2405.06639
 
@@ -1452,8 +1458,8 @@ class Verifier(LabelledPhase):
 
 
 class WReinforce(RlPhase):
-    """Weighted REINFORCE (W-REINFORCE). Weights incorrect completions 10 times as much as correct ones to preserve
-    diversity (pass@k). Use several updates per step.
+    """Experimental. Weighted REINFORCE (W-REINFORCE). Weights incorrect completions 10 times as much as correct ones to
+    preserve diversity (pass@k). Use several updates per step.
 
     Paper: The Surprising Effectiveness of Negative Reinforcement, arXiv:2506.01347
 

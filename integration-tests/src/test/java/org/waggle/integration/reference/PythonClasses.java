@@ -1,5 +1,6 @@
 package org.waggle.integration.reference;
 
+import org.waggle.common.recipe.MethodStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -200,7 +201,7 @@ final class PythonClasses {
         TrainingMethod method = methods.get(name);
         String about = method == null
                 ? wrapped("A phase of type `%s`, with components of your choice.".formatted(name), 4, 4)
-                : wrapped(method.about(), 4, 4) + "\n" + wrapped("Paper: " + method.paper(), 4, 4);
+                : wrapped((method.status() == MethodStatus.EXPERIMENTAL ? "Experimental. " : "") + method.about(), 4, 4) + "\n" + wrapped("Paper: " + method.paper(), 4, 4);
         String defaults = keywordsOf(name).stream()
                 .filter(key -> !key.value().isBlank())
                 .map(key -> snake(key.names().get(0)) + "=" + key.value())
