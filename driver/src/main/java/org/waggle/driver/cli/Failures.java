@@ -1,5 +1,6 @@
 package org.waggle.driver.cli;
 
+import org.waggle.executor.guard.MissingCode;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -80,10 +81,14 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
         }
         return FullDisk.explain(failure)
                 .or(() -> ClusterFailures.explain(failure))
-                .orElse(internal(failure, root));
+                .orElse(unexpected(failure, root));
     }
 
-    private static RunException internal(Throwable failure, Throwable root) {
+    private static RunException unexpected(Throwable failure, Throwable root) {
+        Optional<String> advice = MissingCode.advice(root);
+        if (advice.isPresent()) {
+            return new RunException(FailureKind.INPUT, "Cannot continue: %s (%s)".formatted(OneLine.of(root), advice.get()), failure);
+        }
         return new RunException(
                 FailureKind.INTERNAL,
                 "Internal failure: %s (a bug in Waggle, or Spark aborted the job; %s prints the stack trace)"

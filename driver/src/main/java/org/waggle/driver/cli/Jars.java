@@ -21,16 +21,18 @@ final class Jars {
     /**
      * Adds jars to the thread's context class loader and to {@code spark.jars}.
      *
+     * @param jars local paths or, as spark-submit takes them, {@code file:} URIs
      * @throws IllegalArgumentException if one is not a jar
      */
-    static void add(List<Path> jars) {
+    static void add(List<String> jars) {
         List<URL> urls = new ArrayList<>();
         List<String> all = new ArrayList<>();
         String before = System.getProperty(SPARK_JARS, "");
         if (!before.isEmpty()) {
             all.add(before);
         }
-        for (Path jar : jars) {
+        for (String name : jars) {
+Path jar = name.startsWith("file:/") ? Path.of(URI.create(name.replace(" ", "%20"))) : Path.of(name);
             if (!Files.isRegularFile(jar)) {
                 throw new IllegalArgumentException("Cannot read jar %s: there is no such file".formatted(jar));
             }

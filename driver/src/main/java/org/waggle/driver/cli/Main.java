@@ -51,7 +51,7 @@ public final class Main implements Runnable {
             paramLabel = "JAR",
             scope = ScopeType.INHERIT,
             description = "Comma-separated list of jars with custom components.")
-    private List<Path> jars = new ArrayList<>();
+    private List<String> jars = new ArrayList<>();
 
     /** Runs the command line and exits with its code. On success in YARN cluster mode, it returns instead. */
     public static void main(String[] args) {

@@ -58,6 +58,22 @@ class CommandPluginTest {
         }
     }
 
+    @Command(name = "load")
+    public static final class LoadsAClass implements CommandPlugin, Callable<Class<?>> {
+        @Option(names = "--class")
+        private String name = "";
+
+        @Override
+        public void register(CommandRegistry commands) {
+            commands.add(this);
+        }
+
+        @Override
+        public Class<?> call() throws ClassNotFoundException {
+            return Class.forName(name);
+        }
+    }
+
     @Command(name = "idle")
     public static final class NotRunnable implements CommandPlugin {
         @Override
@@ -83,9 +99,18 @@ class CommandPluginTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--jars JAR hello --name Ada", "hello --name Ada --jars=JAR"})
+    @CsvSource({"--jars JAR hello --name Ada", "hello --name Ada --jars=JAR", "hello --name Ada --jars file://JAR"})
     void aJarAddsItsCommandWhereverItIsNamed(String line) throws IOException {
         assertThat(run("Hello", line)).isEqualTo(new Said(7, "Hello Ada", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"com.example.Gone, add the right jar with --jars", "org.waggle.driver.Gone, rebuild it"})
+    void aMissingClassIsNotBlamedOnWaggle(String name, String advice) throws IOException {
+        Said said = run("LoadsAClass", "load --jars JAR --class " + name);
+
+        assertThat(said.code()).isEqualTo(2);
+        assertThat(said.err()).hasLineCount(1).contains(name, advice);
     }
 
     @Test

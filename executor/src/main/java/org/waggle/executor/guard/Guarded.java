@@ -158,9 +158,10 @@ public record Guarded<C extends Component>(String name, C component, int timeout
         if (thrown instanceof OutOfMemoryError memory) {
             throw memory;
         }
+        String advice = MissingCode.advice(thrown).map("; "::concat).orElse("");
         return new RunException(
                 FailureKind.INPUT,
-                "Cannot continue: %s threw %s (%s)".formatted(name, OneLine.of(thrown), about),
+                "Cannot continue: %s threw %s (%s%s)".formatted(name, OneLine.of(thrown), about, advice),
                 new ComponentFailure(thrown));
     }
 
