@@ -1,6 +1,5 @@
 package org.waggle.driver.cli;
 
-import org.waggle.executor.guard.MissingCode;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -14,6 +13,7 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.failure.Secrets;
 import org.waggle.driver.cli.training.StopNotice;
 import org.waggle.driver.files.ClusterFailures;
+import org.waggle.executor.guard.MissingCode;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -87,7 +87,8 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
     private static RunException unexpected(Throwable failure, Throwable root) {
         Optional<String> advice = MissingCode.advice(root);
         if (advice.isPresent()) {
-            return new RunException(FailureKind.INPUT, "Cannot continue: %s (%s)".formatted(OneLine.of(root), advice.get()), failure);
+            return new RunException(
+                    FailureKind.INPUT, "Cannot continue: %s (%s)".formatted(OneLine.of(root), advice.get()), failure);
         }
         return new RunException(
                 FailureKind.INTERNAL,

@@ -32,7 +32,7 @@ final class Jars {
             all.add(before);
         }
         for (String name : jars) {
-Path jar = name.startsWith("file:/") ? Path.of(URI.create(name.replace(" ", "%20"))) : Path.of(name);
+            Path jar = name.startsWith("file:/") ? Path.of(URI.create(name.replace(" ", "%20"))) : Path.of(name);
             if (!Files.isRegularFile(jar)) {
                 throw new IllegalArgumentException("Cannot read jar %s: there is no such file".formatted(jar));
             }

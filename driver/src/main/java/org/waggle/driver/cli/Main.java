@@ -2,7 +2,6 @@ package org.waggle.driver.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.waggle.driver.spark.Versions;

@@ -14,9 +14,11 @@ public final class MissingCode {
         if (!isMissing) {
             return Optional.empty();
         }
-        boolean isWaggles = String.valueOf(failure.getMessage()).replace('/', '.').contains("org.waggle.");
-        return Optional.of(isWaggles
-                ? "every JVM needs the same Waggle jar; if your own jar was built for another version, rebuild it"
-                : "a library is missing or has another version: add the right jar with --jars");
+        boolean isWaggles =
+                String.valueOf(failure.getMessage()).replace('/', '.').contains("org.waggle.");
+        return Optional.of(
+                isWaggles
+                        ? "every JVM needs the same Waggle jar; if your own jar was built for another version, rebuild it"
+                        : "a library is missing or has another version: add the right jar with --jars");
     }
 }

@@ -1,6 +1,5 @@
 package org.waggle.integration.api;
 
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,9 +39,17 @@ class ReleasedApiTest {
             "org.waggle.ml",
             "org.waggle.common.architecture",
             "org.waggle.common.storage.SerializableStorage",
-"org.waggle.common.storage.Storage", "org.waggle.common.episode.Chats", "org.waggle.explore.environment.StepSimulator", "org.waggle.explore.environment.Simulator", "org.waggle.explore.nap.BlackBox","org.waggle.flow.image.Image", "org.waggle.flow.reward.ImageReward", "org.waggle.flow.reward.DifferentiableReward");
+            "org.waggle.common.storage.Storage",
+            "org.waggle.common.episode.Chats",
+            "org.waggle.explore.environment.StepSimulator",
+            "org.waggle.explore.environment.Simulator",
+            "org.waggle.explore.nap.BlackBox",
+            "org.waggle.flow.image.Image",
+            "org.waggle.flow.reward.ImageReward",
+            "org.waggle.flow.reward.DifferentiableReward");
 
-    private static final Pattern API_FILES = Pattern.compile(".*/(%s)[/$.].*".formatted(String.join("|", API).replace('.', '/')));
+    private static final Pattern API_FILES =
+            Pattern.compile(".*/(%s)[/$.].*".formatted(String.join("|", API).replace('.', '/')));
 
     private static final ClassFileImporter IMPORTER = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -1,6 +1,5 @@
 package org.waggle.integration.reference;
 
-import org.waggle.common.recipe.MethodStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.recipe.AdapterRecipe;
 import org.waggle.common.recipe.Interval;
+import org.waggle.common.recipe.MethodStatus;
 import org.waggle.common.recipe.catalog.MethodKeywords;
 import org.waggle.common.recipe.catalog.MethodKeywords.Keyword;
 import org.waggle.common.recipe.resolve.Setting;
@@ -201,7 +201,8 @@ final class PythonClasses {
         TrainingMethod method = methods.get(name);
         String about = method == null
                 ? wrapped("A phase of type `%s`, with components of your choice.".formatted(name), 4, 4)
-                : wrapped((method.status() == MethodStatus.EXPERIMENTAL ? "Experimental. " : "") + method.about(), 4, 4) + "\n" + wrapped("Paper: " + method.paper(), 4, 4);
+                : wrapped((method.status() == MethodStatus.EXPERIMENTAL ? "Experimental. " : "") + method.about(), 4, 4)
+                        + "\n" + wrapped("Paper: " + method.paper(), 4, 4);
         String defaults = keywordsOf(name).stream()
                 .filter(key -> !key.value().isBlank())
                 .map(key -> snake(key.names().get(0)) + "=" + key.value())

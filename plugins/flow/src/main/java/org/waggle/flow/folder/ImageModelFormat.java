@@ -10,13 +10,11 @@ import org.waggle.common.weights.WeightFiles;
 import org.waggle.executor.model.Model;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.model.ModelFormat;
+import org.waggle.flow.network.ImageEncoders;
 import org.waggle.flow.network.PartReader;
 
 /** The folders of transformers' image models that rewards use. */
 public final class ImageModelFormat implements ModelFormat {
-    /** The file with the image processor's settings. */
-    public static final String PROCESSOR = "preprocessor_config.json";
-
     @Override
     public String marker() {
         return ModelFolder.CONFIG;
@@ -27,12 +25,12 @@ public final class ImageModelFormat implements ModelFormat {
         return Pattern.compile("\"model_type\"\\s*:\\s*\"(resnet|clip)\"")
                         .matcher(folder.text(ModelFolder.CONFIG))
                         .find()
-                && folder.has(PROCESSOR);
+                && folder.has(ImageEncoders.PROCESSOR);
     }
 
     @Override
     public List<String> metadata() {
-        return List.of(PROCESSOR);
+        return List.of(ImageEncoders.PROCESSOR);
     }
 
     @Override

@@ -8,6 +8,9 @@ import org.waggle.executor.engine.loaded.ModuleDefinition;
 
 /** The networks of image rewards. Their scripts take images in [0, 1] of any size. */
 public final class ImageEncoders {
+    /** The file with the image processor's settings. */
+    public static final String PROCESSOR = "preprocessor_config.json";
+
     private static final String SIZE = "size";
     private static final int BICUBIC = 3;
     private static final int BOTTLENECK_REDUCTION = 4;

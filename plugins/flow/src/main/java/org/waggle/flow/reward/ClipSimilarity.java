@@ -20,7 +20,6 @@ import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.ModelFolder;
 import org.waggle.executor.policy.TokenizerCache;
 import org.waggle.executor.tokenizer.Tokenizer;
-import org.waggle.flow.folder.ImageModelFormat;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.image.ImageSources;
 import org.waggle.flow.network.ClipText;
@@ -144,8 +143,8 @@ public record ClipSimilarity(
         config.require("model_type", "clip");
         int projection = config.size("projection_dim", 512);
         ClipText text = ClipText.of(config.child("text_config"), projection);
-        ModuleDefinition vision = ImageEncoders.clip(
-                config.child("vision_config"), reader.config(ImageModelFormat.PROCESSOR), projection);
+        ModuleDefinition vision =
+                ImageEncoders.clip(config.child("vision_config"), reader.config(ImageEncoders.PROCESSOR), projection);
         Tokenizer tokenizer = TokenizerCache.prompts(reader.folder().files(), new PromptRecipe.Plain())
                 .tokenizer();
         return new Parts(

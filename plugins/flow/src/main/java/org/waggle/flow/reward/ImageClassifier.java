@@ -23,7 +23,6 @@ import org.waggle.executor.engine.ComputeSettings;
 import org.waggle.executor.engine.NativeModel;
 import org.waggle.executor.engine.loaded.TorchModule;
 import org.waggle.executor.model.ModelFolder;
-import org.waggle.flow.folder.ImageModelFormat;
 import org.waggle.flow.image.Image;
 import org.waggle.flow.network.ImageEncoders;
 import org.waggle.flow.network.Part;
@@ -138,7 +137,7 @@ public record ImageClassifier(
                 WeightFiles.MODEL,
                 ImageEncoders.resnet(
                         config,
-                        reader.config(ImageModelFormat.PROCESSOR),
+                        reader.config(ImageEncoders.PROCESSOR),
                         names(reader).size(),
                         resolution));
     }
