@@ -35,8 +35,8 @@ arms:
   - name: dts
     recipe: ../testbeds/digits-search.yaml
     set:
-      - "evaluators.ink.sampler={type: dts, steps: 5, rollouts: 26, width: 1, alpha: 0.6, lambda: 100, search: true}"
-      - "phases.sample.sampler={type: dts, steps: 5, rollouts: 26, width: 1, alpha: 0.6, lambda: 100, search: true}"
+      - "evaluators.ink.sampler={type: dts, steps: 5, rollouts: 26, width: 1, alpha: 0.6, search: true}"
+      - "phases.sample.sampler={type: dts, steps: 5, rollouts: 26, width: 1, alpha: 0.6, search: true}"
   - name: reno
     recipe: ../testbeds/digits-search.yaml
     set:

@@ -11,12 +11,18 @@ arms:
   - name: flow-grpo
     recipe: ../testbeds/digits.yaml
     set: [phases.rl.objective.kl-coefficient=0]
+  - name: equal-weights
+    recipe: ../testbeds/digits.yaml
+    set: [phases.rl.objective.kl-coefficient=0, phases.rl.sampler.step-weights=equal]
   - name: ddpo
     recipe: ../testbeds/digits.yaml
     set: [phases.rl.type=ddpo, phases.rl.mini-batches=1]
   - name: hicogen
     recipe: ../testbeds/digits.yaml
     set: [phases.rl.type=hicogen, phases.rl.sampler.noise=1.08]
+  - name: hicogen-equal-weights
+    recipe: ../testbeds/digits.yaml
+    set: [phases.rl.type=hicogen, phases.rl.sampler.noise=1.08, phases.rl.sampler.step-weights=equal]
   - name: constant-noise
     recipe: ../testbeds/digits.yaml
     set: [phases.rl.type=hicogen, phases.rl.sampler.noise=0.7, phases.rl.sampler.final-fraction=1]

@@ -51,21 +51,22 @@ def assert_same_update(waggle, run: Path, trained: Reference, initial: Reference
 
 
 def policy_gradient_loss(bridge, policy: Reference, initial: Reference, step: int, rewards: torch.Tensor) -> torch.Tensor:
-    """Samples a group, checks its rewards, and returns Flow-GRPO's loss at a ratio of 1."""
+    """Samples a group, checks its rewards, and returns Flow-GRPO's loss at a ratio of 1, with steps weighted by their noise."""
     seeds = [bridge.seed(5, "rollout", step, 0, 0, sample) for sample in range(GROUP)]
     advantages = (rewards - rewards.mean()) / (rewards.std() + 1e-4)
-    latents, losses = bridge.noise(policy.shape, seeds, "initial"), []
+    latents, trained = bridge.noise(policy.shape, seeds, "initial"), []
     for index in range(STEPS):
         mean, std = policy.transition(STEPS, index, latents, PROMPT, NOISE)
         with torch.no_grad():
             anchor, _ = initial.transition(STEPS, index, latents, PROMPT, NOISE)
             latents = mean + std * bridge.noise(policy.shape, seeds, index)
-        if std > 0:
+        if index < STEPS - 1:
             logp = Normal(mean, std).log_prob(latents).flatten(1).mean(1)
             divergence = kl_divergence(Normal(mean, std), Normal(anchor, std)).flatten(1).mean(1)
-            losses.append(BETA * divergence - advantages * (logp - logp.detach()).exp())
+            trained.append((std, logp - logp.detach(), divergence))
     torch.testing.assert_close(policy.decode(latents).flatten(1).mean(1), rewards, rtol=0, atol=1e-3)
-    return torch.cat(losses).mean()
+    stds, log_ratios, divergences = map(torch.stack, zip(*trained, strict=True))
+    return (BETA * divergences - advantages * (stds[:, None] / stds.mean() * log_ratios).exp()).mean()
 
 
 def flow_grpo(steps: int) -> Row:

@@ -34,9 +34,9 @@ public final class Chain {
      * How a path takes a step.
      *
      * @param seed of the noise; paths that share it, and their latent, stay together
-     * @param isTrained whether a stochastic step is a trained token
+     * @param weight multiplies a stochastic step's log-probability; 0 leaves the step untrained
      */
-    public record Move(Transition transition, Seed seed, boolean isTrained) {}
+    public record Move(Transition transition, Seed seed, double weight) {}
 
     /** Chooses each path's move at each step. */
     @FunctionalInterface
@@ -92,12 +92,12 @@ public final class Chain {
 
     /** Returns the rule of untrained steps with so much noise. */
     public Rule untrained(double noise) {
-        return (path, step) -> new Move(noisy(step, noise), path.seed(), false);
+        return (path, step) -> new Move(noisy(step, noise), path.seed(), 0);
     }
 
     /** Returns the rule of the model's own pipeline. */
     public Rule usual() {
-        return (path, step) -> new Move(session.scheduler().usual(level(step), after(step)), path.seed(), false);
+        return (path, step) -> new Move(session.scheduler().usual(level(step), after(step)), path.seed(), 0);
     }
 
     /** Returns the denoiser's input for a path before a step. */
@@ -132,10 +132,16 @@ public final class Chain {
         Move move = rule.at(path, step);
         float[] next =
                 move.transition().sample(path.latent(), prediction, move.seed().at(step));
-        return move.isTrained() && move.transition().std() > 0
+        return move.weight() > 0 && move.transition().std() > 0
                 ? path.at(next)
                         .trainedOn(
-                                new Term(step, query(path, step), move.transition(), Term.Kind.GAUSSIAN, next, 1),
+                                new Term(
+                                        step,
+                                        query(path, step),
+                                        move.transition(),
+                                        Term.Kind.GAUSSIAN,
+                                        next,
+                                        move.weight()),
                                 prediction)
                 : path.at(next);
     }

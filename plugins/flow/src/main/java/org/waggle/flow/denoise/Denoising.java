@@ -92,8 +92,7 @@ public final class Denoising {
 
     /** Returns the paths at their estimates of the clean sample, given their predictions before a step. */
     public List<Particle> estimates(List<Particle> paths, float[][] predictions, int step) {
-        return chain.move(
-                paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), false));
+        return chain.move(paths, predictions, step, (path, any) -> new Chain.Move(chain.clean(step), path.seed(), 0));
     }
 
     /** Returns the rewards of clean latents, [paths], with one call for each request. */

@@ -6,6 +6,7 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
 import org.waggle.common.spi.StepContext;
+import org.waggle.common.recipe.Later;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
@@ -20,7 +21,10 @@ public record Branching(
         @Default("1") @Doc(NOISE) double noise,
 
         @Default("0.7") @Doc("Share of the steps that are trained when the phase begins, in (0, 1].")
-        double firstShare)
+        double firstShare,
+
+        @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
+        StepWeights stepWeights)
         implements DenoisingSampler {
     /** Validates the ranges. */
     public Branching {
@@ -32,12 +36,13 @@ public record Branching(
     public List<Particle> denoise(Denoising run) {
         Chain chain = run.chain();
         int branch = branch(run.step());
+        double[] weights = stepWeights.of(chain, branch, step -> noise);
         return chain.run(
                 run.pathsFromSharedNoise(),
                 0,
                 steps,
                 (path, step) -> new Chain.Move(
-                        chain.noisy(step, noise), step < branch ? run.shared(path) : path.seed(), step >= branch));
+                        chain.noisy(step, noise), step < branch ? run.shared(path) : path.seed(), weights[step]));
     }
 
     @Override
@@ -45,7 +50,7 @@ public record Branching(
         return run.completion(path, branch(run.step()));
     }
 
-    /** At least two steps are trained, since DDIM's last one has no noise. */
+    /** Returns the first step after the shared ones. At least two remain, since the last is not trained. */
     int branch(StepContext context) {
         int first = (int) Math.max(2, Math.round(firstShare * steps));
         return steps - first - (int) ((steps - first + 1) * context.progress());

@@ -70,7 +70,7 @@ public record Granular(
                 paths,
                 0,
                 steps,
-                (path, step) -> new Chain.Move(chain.noisy(step, step == branch(path) ? noise : 0), path.seed(), true));
+                (path, step) -> new Chain.Move(chain.noisy(step, step == branch(path) ? noise : 0), path.seed(), 1));
     }
 
     /** Returns the paths finished again from just after their stochastic step, skipping levels. */
@@ -88,7 +88,7 @@ public record Granular(
                         step,
                         step + 1,
                         (path, from) ->
-                                new Chain.Move(chain.jump(from, Math.min(steps, from + stride)), path.seed(), false));
+                                new Chain.Move(chain.jump(from, Math.min(steps, from + stride)), path.seed(), 0));
             }
             for (int i = 0; i < indices.size(); i++) {
                 finished[indices.get(i)] = current.get(i);

@@ -67,7 +67,7 @@ public record NoiseTree(
                     (path, step) -> new Chain.Move(
                             chain.noisy(step, noise * (1 + growth * level / depth)),
                             run.shared(path).at(node(path, level + 1)),
-                            true));
+                            1));
         }
         List<Particle> leaves = chain.run(paths, start + depth, steps, chain.untrained(0));
         double[] rewards = run.rewards(leaves);

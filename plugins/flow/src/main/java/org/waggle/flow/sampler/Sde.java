@@ -4,17 +4,18 @@ import java.util.List;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
 
 /**
- * Every step is stochastic and trained, as in DDPO (arXiv:2305.13301) and Flow-GRPO (arXiv:2505.05470). With a final
- * noise, the noise follows HiCoGen's cosine (arXiv:2511.19965) over the share p of the steps that are done:
+ * Every step is stochastic, as in DDPO (arXiv:2305.13301) and Flow-GRPO (arXiv:2505.05470). With a final noise, the
+ * noise follows HiCoGen's cosine (arXiv:2511.19965) over the share p of the steps that are done:
  *
  * <pre>η(p) = final + (noise - final) (1 + cos πp) / 2</pre>
  */
-@Doc("Diffusion: adds noise at every denoising step, and trains on each step's Gaussian log-density.")
+@Doc("Diffusion: adds noise at every denoising step, and trains on the steps' Gaussian log-densities.")
 public record Sde(
         @Default("10") @Doc(STEPS) int steps,
         @Default("0.7") @Doc(NOISE) double noise,
@@ -23,7 +24,10 @@ public record Sde(
         double finalFraction,
 
         @Default("false") @Doc("Whether the samples of a group start from the same initial noise.")
-        boolean sharedNoise)
+        boolean sharedNoise,
+
+        @Later("equal-with-last") @Default("noise") @Doc(StepWeights.DOC)
+        StepWeights stepWeights)
         implements DenoisingSampler {
     /** Validates the ranges. */
     public Sde {
@@ -34,11 +38,12 @@ public record Sde(
     @Override
     public List<Particle> denoise(Denoising run) {
         Chain chain = run.chain();
+        double[] weights = stepWeights.of(chain, 0, this::noiseAt);
         return chain.run(
                 sharedNoise ? run.pathsFromSharedNoise() : run.paths(),
                 0,
                 steps,
-                (path, step) -> new Chain.Move(chain.noisy(step, noiseAt(step)), path.seed(), true));
+                (path, step) -> new Chain.Move(chain.noisy(step, noiseAt(step)), path.seed(), weights[step]));
     }
 
     double noiseAt(int step) {

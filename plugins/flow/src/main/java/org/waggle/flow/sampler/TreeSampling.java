@@ -11,9 +11,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
+import org.waggle.common.data.Moments;
 import org.waggle.common.data.Seed;
 import org.waggle.common.data.Softmax;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.flow.denoise.Chain;
 import org.waggle.flow.denoise.Denoising;
 import org.waggle.flow.denoise.Particle;
@@ -42,7 +44,7 @@ public record TreeSampling(
         @Doc("Number of evenly spaced steps at which the tree branches, the initial noise included; capped at steps.")
         int branchings,
 
-        @Default("10") @Doc("Lambda, the inverse temperature of the reward, > 0.")
+        @Default("10") @Doc("Lambda, the inverse temperature of the reward, > 0. A search does not use it.")
         double lambda,
 
         @Default("2") @Doc("C of progressive widening, >= 1: a node has up to C × visits^alpha children.")
@@ -52,7 +54,16 @@ public record TreeSampling(
         double alpha,
 
         @Default("false") @Doc("Search for the highest reward (DTS*) instead of sampling the tilted distribution.")
-        boolean search)
+        boolean search,
+
+        @Later @Default("1") @Doc("UCT constant of a search, >= 0. Higher values favor rarely visited nodes.")
+        double exploration,
+
+        @Later("false")
+        @Default("true")
+        @Doc("Whether exploration is in standard deviations of the tree's rewards, so that their scale does not"
+                + " affect a search.")
+        boolean standardize)
         implements DenoisingSampler {
     /** Validates the ranges. */
     public TreeSampling {
@@ -63,16 +74,21 @@ public record TreeSampling(
         Check.that(lambda > 0 && Double.isFinite(lambda), "lambda", lambda, "must be > 0");
         Check.that(width >= 1 && Double.isFinite(width), "width", width, "must be >= 1");
         Check.that(alpha > 0 && alpha < 1, "alpha", alpha, "must be in (0, 1)");
+        Check.that(exploration >= 0 && Double.isFinite(exploration), "exploration", exploration, "must be >= 0");
     }
 
     private static final class Node {
         private final Particle path;
         private final List<Node> children = new ArrayList<>();
         private double value;
-        private int visits;
+        private Moments rewards = Moments.NONE;
 
         Node(Particle path) {
             this.path = path;
+        }
+
+        double visits() {
+            return rewards.count();
         }
 
         double[] ofChildren(ToDoubleFunction<Node> number) {
@@ -138,12 +154,14 @@ public record TreeSampling(
     private List<Node> descent(Node root, Seed seed) {
         List<Node> trail = new ArrayList<>(List.of(root));
         Node node = root;
-        while (trail.size() < branchings && node.children.size() >= Math.max(1, width * Math.pow(node.visits, alpha))) {
-            double logVisits = Math.log(node.visits);
+        double bonus = exploration * (standardize ? root.rewards.deviation() : 1);
+        while (trail.size() < branchings
+                && node.children.size() >= Math.max(1, width * Math.pow(node.visits(), alpha))) {
+            double logVisits = Math.log(node.visits());
             node = node.children.get(
                     search
-                            ? Softmax.argmax(
-                                    node.ofChildren(child -> child.value + Math.sqrt(logVisits / child.visits)))
+                            ? Softmax.argmax(node.ofChildren(
+                                    child -> child.value + bonus * Math.sqrt(logVisits / child.visits())))
                             : Softmax.draw(node.ofChildren(child -> child.value), lambda, seed.at(trail.size())));
             trail.add(node);
         }
@@ -155,7 +173,7 @@ public record TreeSampling(
             Node node = trail.get(depth);
             double[] values = depth == branchings ? new double[] {reward} : node.ofChildren(child -> child.value);
             node.value = search ? values[Softmax.argmax(values)] : Softmax.softMean(values, lambda);
-            node.visits++;
+            node.rewards = node.rewards.and(Moments.of(reward));
         }
     }
 

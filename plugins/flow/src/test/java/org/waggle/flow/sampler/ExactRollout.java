@@ -3,6 +3,7 @@ package org.waggle.flow.sampler;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +48,7 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
     private final List<Sampler.Request> requests;
     private final DenoisingSession session;
     private StepContext context = StepContext.single(new Seed(0));
+    private double rewardScale = 1;
 
     ExactRollout(Scheduler scheduler, int groups, int samples) {
         this.scheduler = scheduler;
@@ -68,6 +70,11 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
 
     ExactRollout at(int step, int steps) {
         context = new StepContext(step, steps, new Seed(0));
+        return this;
+    }
+
+    ExactRollout withRewardScale(double scale) {
+        rewardScale = scale;
         return this;
     }
 
@@ -159,7 +166,9 @@ final class ExactRollout implements Sampler.Rollout, Denoiser, Codec {
 
     @Override
     public double[] score(int request, List<Completion> candidates) {
-        return REWARD.score(PROBLEM, candidates.stream().map(Image::of).toList(), new Seed(0));
+        double[] scores =
+                REWARD.score(PROBLEM, candidates.stream().map(Image::of).toList(), new Seed(0));
+        return Arrays.stream(scores).map(score -> rewardScale * score).toArray();
     }
 
     @Override

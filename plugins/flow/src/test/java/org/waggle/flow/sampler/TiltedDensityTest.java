@@ -44,7 +44,8 @@ class TiltedDensityTest {
     @ParameterizedTest
     @MethodSource("schedulers")
     void stochasticStepsKeepTheModelsDistribution(Scheduler scheduler) {
-        double[] points = new ExactRollout(scheduler, 1, SAMPLES).points(new Sde(200, 0.7, 1, false));
+        double[] points =
+                new ExactRollout(scheduler, 1, SAMPLES).points(new Sde(200, 0.7, 1, false, StepWeights.NOISE));
 
         assertShare(points, 0.5);
         assertThat(Moments.of(DoubleStream.of(points).map(Math::abs).toArray()).deviation())
@@ -68,16 +69,32 @@ class TiltedDensityTest {
 
     @Test
     void dtsSamplesIt() {
-        Sampler sampler = new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, false);
+        Sampler sampler = new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, false, 1, true);
 
         assertShare(new ExactRollout(ExactRollout.ddim(), SAMPLES, 1).points(sampler), rightShare(LAMBDA));
+    }
+
+    private static double[] searched(double rewardScale, double exploration, boolean standardize) {
+        return new ExactRollout(ExactRollout.flow(), 8, 1)
+                .withRewardScale(rewardScale)
+                .points(new TreeSampling(5, 1, 26, 5, LAMBDA, 1, 0.6, true, exploration, standardize));
+    }
+
+    @Test
+    void aTreeSearchDoesNotDependOnTheRewardsScale() {
+        assertThat(searched(1, 1, true)).isEqualTo(searched(1.0 / 128, 1, true)).isEqualTo(searched(128, 1, true));
+    }
+
+    @Test
+    void unstandardizedExplorationIsInTheRewardsUnits() {
+        assertThat(searched(1, 1, false)).isEqualTo(searched(128, 128, false)).isNotEqualTo(searched(128, 1, false));
     }
 
     static List<Sampler> searches() {
         return List.of(
                 new FkSteering(64, LAMBDA, 0, FkSteering.Potential.DIFFERENCE, false, true, "", SETTINGS),
                 new BestOfN(64, "", SETTINGS),
-                new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, true),
+                new TreeSampling(STEPS, 1, 64, 3, LAMBDA, 2, 0.8, true, 1, true),
                 new NoiseOptimization(8, 50, 1, 0.1, 0));
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.waggle.common.spi.Sampler;
 import org.waggle.flow.denoise.Term;
 
@@ -30,9 +32,9 @@ class TrainingSamplersTest {
 
     @Test
     void aStoredStepHasTheLogProbabilityThatItWasSampledWith() {
-        ExactRollout rollout = sampled(new Sde(5, 0.7, 1, false), 1, 1);
+        ExactRollout rollout = sampled(new Sde(5, 0.7, 1, false, StepWeights.NOISE), 1, 1);
 
-        assertThat(trained(rollout, 0)).containsExactly(0, 1, 2, 3, 4);
+        assertThat(trained(rollout, 0)).containsExactly(0, 1, 2, 3);
         for (Term term : rollout.terms(0)) {
             float logp = (float) term.logp(term.mean(rollout.predict(List.of(term.query()))[0]));
             assertThat(logp).isEqualTo(rollout.completions.get(0).trace().logpPolicy()[term.token()]);
@@ -40,8 +42,33 @@ class TrainingSamplersTest {
     }
 
     @Test
+    void stepsAreWeightedByTheirNoise() {
+        for (Sampler sampler :
+                List.of(new Sde(6, 1, 0.1, true, StepWeights.NOISE), new Branching(6, 0.7, 0.5, StepWeights.NOISE))) {
+            List<Term> terms = sampled(sampler, 1, 1).terms(0);
+            double mean = terms.stream()
+                    .mapToDouble(term -> term.transition().std())
+                    .average()
+                    .orElseThrow();
+
+            assertThat(terms)
+                    .allSatisfy(term -> assertThat(term.weight())
+                            .isCloseTo(term.transition().std() / mean, within(1e-12)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EQUAL, 4", "EQUAL_WITH_LAST, 5"})
+    void equalWeightsAreOne(StepWeights weights, int trained) {
+        assertThat(sampled(new Sde(5, 1, 0.1, false, weights), 1, 1).terms(0))
+                .extracting(Term::weight)
+                .hasSize(trained)
+                .containsOnly(1.0);
+    }
+
+    @Test
     void theNoiseOfHiCoGenFallsAlongACosine() {
-        Sde sampler = new Sde(5, 1, 0.1, true);
+        Sde sampler = new Sde(5, 1, 0.1, true, StepWeights.NOISE);
 
         assertThat(IntStream.of(0, 2, 4).mapToDouble(sampler::noiseAt).toArray())
                 .containsExactly(new double[] {1, 0.55, 0.1}, within(1e-12));
@@ -71,12 +98,12 @@ class TrainingSamplersTest {
 
     @Test
     void branchingTrainsAnIntervalThatGrowsBackwards() {
-        Branching sampler = new Branching(6, 0.7, 0.5);
+        Branching sampler = new Branching(6, 0.7, 0.5, StepWeights.NOISE);
         ExactRollout first = sampled(sampler, 3, 1);
 
-        assertThat(trained(first, 0)).containsExactly(3, 4, 5);
+        assertThat(trained(first, 0)).containsExactly(3, 4);
         assertThat(distinctLatents(first, 0)).isOne();
         assertThat(distinctLatents(first, 1)).isEqualTo(3);
-        assertThat(trained(sampled(sampler, 3, 10), 0)).containsExactly(0, 1, 2, 3, 4, 5);
+        assertThat(trained(sampled(sampler, 3, 10), 0)).containsExactly(0, 1, 2, 3, 4);
     }
 }
