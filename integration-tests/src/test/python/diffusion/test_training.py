@@ -66,7 +66,8 @@ def policy_gradient_loss(bridge, policy: Reference, initial: Reference, step: in
             trained.append((std, logp - logp.detach(), divergence))
     torch.testing.assert_close(policy.decode(latents).flatten(1).mean(1), rewards, rtol=0, atol=1e-3)
     stds, log_ratios, divergences = map(torch.stack, zip(*trained, strict=True))
-    return (BETA * divergences - advantages * (stds[:, None] / stds.mean() * log_ratios).exp()).mean()
+    weights = stds[:, None] / stds.mean()
+    return (BETA * weights * divergences - advantages * (weights * log_ratios).exp()).mean()
 
 
 def flow_grpo(steps: int) -> Row:

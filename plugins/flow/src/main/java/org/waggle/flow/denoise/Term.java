@@ -37,16 +37,25 @@ public record Term(int token, DenoiserInput query, Transition transition, Kind k
     public double logp(float[] mean) {
         return weight
                 * switch (kind) {
-                    case GAUSSIAN -> -divergence(mean, target) - Math.log(transition.std()) - LOG_ROOT_TWO_PI;
-                    case SQUARED -> -divergence(mean, target);
+                    case GAUSSIAN -> -distance(mean, target) - Math.log(transition.std()) - LOG_ROOT_TWO_PI;
+                    case SQUARED -> -distance(mean, target);
                     case LINEAR -> Vectors.dot(target, mean);
                 };
     }
 
     /**
-     * Returns the KL divergence per dimension between Gaussians of this term's variance: mean((μ - μ')²) / (2 std²).
+     * Returns the KL divergence per dimension between Gaussians of this term's variance: mean((μ - μ')²) / (2 std²). A
+     * Gaussian step's weight multiplies it too, so that weights do not shift a step's balance of reward and penalty.
      */
     public double divergence(float[] mean, float[] other) {
+        return divergenceWeight() * distance(mean, other);
+    }
+
+    private double divergenceWeight() {
+        return kind == Kind.GAUSSIAN ? weight : 1;
+    }
+
+    private double distance(float[] mean, float[] other) {
         return Vectors.meanSquare(mean, other) / (2 * variance());
     }
 
@@ -61,7 +70,8 @@ public record Term(int token, DenoiserInput query, Transition transition, Kind k
         double precision = 1 / (variance() * mean.length);
         float[] gradient = Vectors.of(mean.length, i -> {
             double slope = kind == Kind.LINEAR ? target[i] : precision * ((double) target[i] - mean[i]);
-            return ofLogp * weight * slope + ofDivergence * precision * ((double) mean[i] - reference[i]);
+            return ofLogp * weight * slope
+                    + ofDivergence * divergenceWeight() * precision * ((double) mean[i] - reference[i]);
         });
         return transition.predictionGradient(query.latent(), prediction, gradient);
     }

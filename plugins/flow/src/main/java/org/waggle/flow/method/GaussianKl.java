@@ -18,7 +18,8 @@ import org.waggle.flow.schedule.Vectors;
 
 /**
  * Adds the closed-form KL divergence of each step from the reference policy's, per dimension, as Flow-GRPO does
- * (arXiv:2505.05470): coefficient × mean((μ - μ_ref)²) / (2 std²), averaged over the trained tokens.
+ * (arXiv:2505.05470): coefficient × mean((μ - μ_ref)²) / (2 std²), averaged over the trained tokens with the sampler's
+ * step weights.
  */
 @Doc("Diffusion: adds the exact KL divergence between the policy's and the reference's denoising steps to another"
         + " loss.")

@@ -5,7 +5,7 @@ import java.util.function.IntToDoubleFunction;
 import org.waggle.flow.denoise.Chain;
 
 /**
- * Weights of the log-probabilities of a path's stochastic steps.
+ * Weights of the log-probabilities and KL divergences of a path's stochastic steps.
  *
  * <p>A step's gradient grows as 1 / std, while its noise's effect on the reward shrinks with std. Unweighted, the
  * quietest steps therefore add the most variance and the least signal. The last step is the extreme case: its noise is
@@ -19,7 +19,7 @@ public enum StepWeights {
     /** 1 for each step. */
     EQUAL_WITH_LAST;
 
-    static final String DOC = "Weights of the steps' log-probabilities: in proportion to the standard deviation of"
+    static final String DOC = "Weights of the steps in the loss: in proportion to the standard deviation of"
             + " their noise, or equal, as in the papers. Only equal-with-last trains the last step, whose noise is"
             + " too small to affect the reward.";
 
