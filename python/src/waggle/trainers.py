@@ -265,7 +265,8 @@ class Dapo(RlPhase):
 
 class Ddpo(RlPhase):
     """Denoising diffusion policy optimization (DDPO): PPO over the steps of DDIM with eta 1, with rewards standardized per
-    prompt. Unlike in the paper, a prompt's history is its last 8 steps instead of its last 16 rewards.
+    prompt. Unlike in the paper, a prompt's history is its last 8 steps instead of its last 16 rewards, and denoising
+    steps are weighted by their noise.
 
     Paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
 
@@ -431,7 +432,7 @@ class EntropySft(SftPhase):
 
 class FlowGrpo(RlPhase):
     """GRPO for flow and diffusion models. Sampling follows an SDE with the model's own marginals, each denoising step is a
-    token, and the KL penalty is exact.
+    token, and the KL penalty is exact. Unlike in the paper, steps are weighted by their noise.
 
     Paper: Flow-GRPO, arXiv:2505.05470
 

@@ -1,6 +1,7 @@
 about: >-
   Denoising diffusion policy optimization (DDPO): PPO over the steps of DDIM with eta 1, with rewards standardized per
-  prompt. Unlike in the paper, a prompt's history is its last 8 steps instead of its last 16 rewards.
+  prompt. Unlike in the paper, a prompt's history is its last 8 steps instead of its last 16 rewards, and denoising steps
+  are weighted by their noise.
 paper: Training Diffusion Models with Reinforcement Learning, arXiv:2305.13301
 purpose: diffusion
 keys:

@@ -4,7 +4,7 @@ arxiv: "2503.11240"
 purpose: diffusion
 names: [b2-diffurl]
 summary: Trains the best and worst branch of a shared prefix, on an interval that grows backwards.
-deviations: None known.
+deviations: Steps are weighted by their noise.
 command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/b2-diffurl.yaml

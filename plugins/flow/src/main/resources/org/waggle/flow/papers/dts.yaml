@@ -5,7 +5,9 @@ purpose: diffusion
 names: [dts]
 experimental: [dts]
 summary: Grows a tree of denoising paths with soft values, and samples or searches it.
-deviations: Only continuous diffusion and flow models are supported, not text diffusion.
+deviations: >-
+  Only continuous diffusion and flow models are supported, not text diffusion. The UCT constant is in standard
+  deviations of the rewards.
 command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/diffusion-samplers.yaml

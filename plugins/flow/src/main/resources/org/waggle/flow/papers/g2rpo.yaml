@@ -9,5 +9,5 @@ command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  On digits it matches Flow-GRPO at equal denoiser calls, while training only one step of each image.
+  On digits it gains less than Flow-GRPO at equal denoiser calls, while training only one step of each image.
 results: results/diffusion.md#policy-gradient-methods

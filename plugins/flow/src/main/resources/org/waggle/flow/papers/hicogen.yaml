@@ -6,10 +6,11 @@ names: [hicogen]
 summary: Flow-GRPO with decaying noise, and a reward with global, subject and relation levels.
 deviations: >-
   The chain of synthesis, which needs a model conditioned on images, is not implemented. You provide the reward channels
-  of each level.
+  of each level. Steps are weighted by their noise.
 command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  On digits, decaying noise learns more slowly than constant noise. The hierarchical reward is not measured.
+  On digits, decaying noise matches Flow-GRPO, but learns more slowly with the paper's equal step weights.
+  The hierarchical reward is not measured.
 results: results/diffusion.md#policy-gradient-methods

@@ -11,5 +11,5 @@ command: |-
   ./waggle train recipes/testbeds/digits-start.yaml --run digits-start
   ./waggle compare recipes/arms/flow-grpo.yaml
 outcome: >-
-  On digits it matches Flow-GRPO at equal denoiser calls, with more diverse images, if its window moves often.
+  On digits it gains less than Flow-GRPO at equal denoiser calls, with more diverse images.
 results: results/diffusion.md#policy-gradient-methods
