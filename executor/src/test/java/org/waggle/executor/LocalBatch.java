@@ -11,10 +11,11 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
+import org.waggle.executor.advantage.MappableBatch;
 import org.waggle.executor.gradient.TokenCounter;
 
 /** A batch whose groups are all in memory. */
-public record LocalBatch(List<ScoredGroup> scored, Map<GroupId, Set<Integer>> trained) implements Batch {
+public record LocalBatch(List<ScoredGroup> scored, Map<GroupId, Set<Integer>> trained) implements MappableBatch {
     /** Creates a batch with no completion selected for training. */
     public LocalBatch(List<ScoredGroup> scored) {
         this(scored, Map.of());
@@ -38,6 +39,11 @@ public record LocalBatch(List<ScoredGroup> scored, Map<GroupId, Set<Integer>> tr
     @Override
     public Moments tokenMoments(TokenValues values) {
         return scored.stream().map(group -> TokenCounter.moments(group, values)).reduce(Moments.NONE, Moments::and);
+    }
+
+    @Override
+    public <T> List<T> map(Statistic<T> statistic) {
+        return scored.stream().map(statistic::of).toList();
     }
 
     private double quantile(double share, TokenCounter counter) {

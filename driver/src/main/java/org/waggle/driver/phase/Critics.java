@@ -4,13 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.waggle.common.arrow.ScoredGroupCodec;
 import org.waggle.common.data.Moments;
+import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.Batch;
 import org.waggle.driver.plan.Step;
 import org.waggle.driver.stage.ScoreStage.Scored;
+import org.waggle.executor.advantage.CriticEstimator;
+import org.waggle.executor.advantage.GeneralizedAdvantage;
 import org.waggle.executor.gradient.CriticValues;
 
 /**
@@ -23,9 +27,12 @@ record Critics(Reinforcement phase, int nodes) {
     /**
      * Returns the first batch's mean reward, less the mean initial value, for each node whose value head is new, that
      * is, predicts 0 everywhere. AdamW moves a bias by about its learning rate per update, so it would take thousands
-     * of them to get there.
+     * of them to get there. Normalized returns are centred already.
      */
     Map<Integer, Float> initialBiases(Step step, Scored scored) {
+        if (phase.advantage() instanceof GeneralizedAdvantage gae && gae.normalizedReturns()) {
+            return Map.of();
+        }
         Map<Integer, Float> biases = new TreeMap<>();
         for (int node = 0;
                 node < nodes && step.inPhase() == 1 && phase.objective().valueBias();
@@ -59,24 +66,38 @@ record Critics(Reinforcement phase, int nodes) {
      * Returns {@code critic/explained_variance}, 1 - Var(return - value) / Var(return) over the tokens of a batch that
      * the critic has not trained on yet, averaged over nodes. Empty without a critic, or if all returns are equal.
      */
-    Map<String, Double> metrics(Scored scored) {
+    Map<String, Double> metrics(Scored scored, IntFunction<AdvantageEstimator> fitted) {
         if (!phase.advantage().usesCritic()) {
             return Map.of();
         }
         OptionalDouble explained = IntStream.range(0, nodes)
-                .mapToDouble(node -> explainedVariance(scored.of(node, List.of()), phase.advantage()))
+                .mapToDouble(node -> explainedVariance(scored.of(node, List.of()), fitted.apply(node)))
                 .filter(Double::isFinite)
                 .average();
         return explained.isPresent() ? Map.of("critic/explained_variance", explained.getAsDouble()) : Map.of();
     }
 
     private static double explainedVariance(Batch batch, AdvantageEstimator estimator) {
-        Moments returns = batch.tokenMoments(estimator::returns);
+        Moments returns = batch.tokenMoments(group -> minus(CriticEstimator.valuesOf(estimator, group), errors(estimator, group)));
         // Equal returns still differ by float32 rounding.
         if (returns.deviation() <= 1e-6 * Math.max(1, Math.abs(returns.mean()))) {
             return Double.NaN;
         }
-        Moments errors = batch.tokenMoments(group -> CriticValues.errors(group, estimator.returns(group)));
+        Moments errors = batch.tokenMoments(group -> errors(estimator, group));
         return 1 - errors.squares() / returns.squares();
+    }
+
+    private static float[][] errors(AdvantageEstimator estimator, ScoredGroup group) {
+        return minus(CriticValues.of(group), estimator.returns(group));
+    }
+
+    /** Subtracts in place. */
+    private static float[][] minus(float[][] left, float[][] right) {
+        for (int index = 0; index < left.length; index++) {
+            for (int token = 0; token < left[index].length; token++) {
+                left[index][token] -= right[index][token];
+            }
+        }
+        return left;
     }
 }

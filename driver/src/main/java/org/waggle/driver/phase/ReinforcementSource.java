@@ -69,7 +69,7 @@ final class ReinforcementSource implements ExperienceSource {
         SortedMap<String, Double> numbers = StepMetrics.ofNodes(context.names(), own.summaries());
         numbers.putAll(round.numbers());
         numbers.putAll(rollouts.metrics(own.summaries()));
-        numbers.putAll(advantageMetrics(scored));
+        numbers.putAll(advantageMetrics(scored, worker));
         numbers.putAll(StepMetrics.ofData(context.recipe().task(), step));
         SortedMap<String, byte[]> learned = phase.replays() ? states.learned() : learning.run(own.batches());
         context.describe(step.stage("select"));
@@ -108,8 +108,8 @@ final class ReinforcementSource implements ExperienceSource {
                         new ReferenceLogRatios(context.engine().microBatchTokens())::noted);
     }
 
-    private Map<String, Double> advantageMetrics(Scored scored) {
-        Map<String, Double> metrics = new TreeMap<>(critics.metrics(scored));
+    private Map<String, Double> advantageMetrics(Scored scored, ItemWorker worker) {
+        Map<String, Double> metrics = new TreeMap<>(critics.metrics(scored, node -> worker.estimators().get(node).component()));
         if (phase.advantage().usesReference()) {
             metrics.put(
                     "rollout_kl",

@@ -18,6 +18,7 @@ import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.spi.Batch;
 import org.waggle.driver.spark.Transfers;
+import org.waggle.executor.advantage.MappableBatch;
 import org.waggle.executor.gradient.TokenCounter;
 
 /**
@@ -28,7 +29,7 @@ import org.waggle.executor.gradient.TokenCounter;
  * @param picks the completions selected for training, for all nodes
  * @param scored Arrow batches of the scored groups of all nodes
  */
-record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRDD<ArrowBatch> scored) implements Batch {
+record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRDD<ArrowBatch> scored) implements MappableBatch {
     @Override
     public double entropyQuantile(double share) {
         return quantile(share, new TokenCounter.Entropies());
@@ -46,21 +47,25 @@ record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRD
 
     @Override
     public Moments tokenMoments(TokenValues values) {
-        int own = node;
-        SortedMap<GroupId, Moments> moments = new TreeMap<>();
-        Transfers.collect(scored.map(batch -> moments(batch, own, values))).forEach(part -> moments.putAll(part));
-        // Combine in group order, so that rounding does not depend on the partitioning.
-        return moments.values().stream().reduce(Moments.NONE, Moments::and);
+        return map(group -> TokenCounter.moments(group, values)).stream().reduce(Moments.NONE, Moments::and);
     }
 
-    private static TreeMap<GroupId, Moments> moments(ArrowBatch batch, int node, TokenValues values) {
-        TreeMap<GroupId, Moments> moments = new TreeMap<>();
+    @Override
+    public <T> List<T> map(Statistic<T> statistic) {
+        int own = node;
+        SortedMap<GroupId, T> all = new TreeMap<>();
+        Transfers.collect(scored.map(batch -> statistics(batch, own, statistic))).forEach(part -> all.putAll(part));
+        return List.copyOf(all.values());
+    }
+
+    private static <T> TreeMap<GroupId, T> statistics(ArrowBatch batch, int node, Statistic<T> statistic) {
+        TreeMap<GroupId, T> statistics = new TreeMap<>();
         for (ScoredGroup group : ScoredGroupCodec.decode(batch)) {
             if (group.group().id().node() == node) {
-                moments.put(group.group().id(), TokenCounter.moments(group, values));
+                statistics.put(group.group().id(), statistic.of(group));
             }
         }
-        return moments;
+        return statistics;
     }
 
     private double quantile(double share, TokenCounter counter) {

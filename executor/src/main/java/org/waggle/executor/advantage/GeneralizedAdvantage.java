@@ -1,6 +1,7 @@
 package org.waggle.executor.advantage;
 
 import java.util.Arrays;
+import java.util.function.IntToDoubleFunction;
 import org.waggle.common.data.Completion;
 import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
@@ -32,6 +33,8 @@ import org.waggle.executor.gradient.ReferenceLogRatios;
  * score of the text before the token, plus the value head's output. So V starts out like a separate value model
  * initialized from the reward model, and the head learns the correction.
  *
+ * <p>With {@code normalizedReturns}, V is fitted to each batch by {@link ValueScale}, and A_t and the critic's errors are in standard deviations of the returns. The value head shares the policy's layers, so a value loss in the units of large rewards would overwrite the policy.
+ *
  * <p>Papers: GAE (arXiv:1506.02438, equation 16); PPO (arXiv:1707.06347, equation 11). A truncated completion is
  * treated as terminal, as in other LLM trainers.
  */
@@ -46,14 +49,20 @@ public record GeneralizedAdvantage(
         @Default("true") @Doc("Whether to normalize advantages to mean 0 and standard deviation 1 over the batch.")
         boolean whitened,
 
-        @Later @Default("0") @Doc("Coefficient of the KL penalty in each token's reward, >= 0.")
+        @Later @Default("0") @Doc("Coefficient of the KL penalty in each token's reward, >= 0, in reward units per nat.")
         double klCoefficient,
 
         @Later
         @Default("\"\"")
         @Doc("Reward channel of type model whose scores of partial completions initialize the critic; empty for"
                 + " none. Its model must share the policy's tokenizer.")
-        String initialCritic)
+        String initialCritic,
+
+        @Later("false")
+        @Default("true")
+        @Doc("Whether to centre the returns on each turn's batch mean and scale them to standard deviation 1, so that"
+                + " training does not depend on the scale of the rewards.")
+        boolean normalizedReturns)
         implements AdvantageEstimator {
     private static final double EPSILON = 1e-8;
 
@@ -65,9 +74,9 @@ public record GeneralizedAdvantage(
                 klCoefficient >= 0 && Double.isFinite(klCoefficient), "kl-coefficient", klCoefficient, "must be >= 0");
     }
 
-    /** GAE without a KL penalty or an initial critic. */
+    /** GAE on raw returns, without a KL penalty or an initial critic. */
     public GeneralizedAdvantage(double gamma, double lambda, boolean whitened) {
-        this(gamma, lambda, whitened, 0, "");
+        this(gamma, lambda, whitened, 0, "", false);
     }
 
     @Override
@@ -89,8 +98,12 @@ public record GeneralizedAdvantage(
     public float[][] estimate(ScoredGroup group) {
         float[][] advantages = new float[group.rewards().length][];
         for (int index = 0; index < advantages.length; index++) {
-            Completion completion = group.group().completions().get(index);
-            advantages[index] = advantages(completion.trace(), tokenRewards(completion, group.rewards()[index]));
+            float[] values = group.group().completions().get(index).trace().values();
+            double[] exact = advantages(group, index, token -> values[token]);
+            advantages[index] = new float[exact.length];
+            for (int token = 0; token < exact.length; token++) {
+                advantages[index][token] = (float) exact[token];
+            }
         }
         return advantages;
     }
@@ -112,16 +125,28 @@ public record GeneralizedAdvantage(
         return rewards;
     }
 
-    private float[] advantages(TokenTrace trace, double[] rewards) {
-        float[] values = trace.values();
-        float[] advantages = new float[rewards.length];
+    /** Returns the discounted sum of a completion's rewards from each token on, [tokens]. */
+    double[] monteCarloReturns(ScoredGroup group, int index) {
+        return advantages(group, index, token -> 0, 1);
+    }
+
+    /** Returns a completion's advantages in reward units, given the value before each token, [tokens]. */
+    double[] advantages(ScoredGroup group, int index, IntToDoubleFunction values) {
+        return advantages(group, index, values, lambda);
+    }
+
+    private double[] advantages(ScoredGroup group, int index, IntToDoubleFunction values, double decay) {
+        Completion completion = group.group().completions().get(index);
+        double[] rewards = tokenRewards(completion, group.rewards()[index]);
+        double[] advantages = new double[rewards.length];
         double next = 0;
         double nextValue = 0;
         for (int token = rewards.length - 1; token >= 0; token--) {
-            if (trace.trained()[token]) {
-                next = rewards[token] + gamma * nextValue - values[token] + gamma * lambda * next;
-                nextValue = values[token];
-                advantages[token] = (float) next;
+            if (completion.trace().trained()[token]) {
+                double value = values.applyAsDouble(token);
+                next = rewards[token] + gamma * nextValue - value + gamma * decay * next;
+                nextValue = value;
+                advantages[token] = next;
             }
         }
         return advantages;
@@ -129,27 +154,38 @@ public record GeneralizedAdvantage(
 
     @Override
     public float[][] returns(ScoredGroup group) {
-        float[][] returns = estimate(group);
-        for (int index = 0; index < returns.length; index++) {
+        return plusValues(estimate(group), group);
+    }
+
+    /** Adds the critic's recorded outputs to advantages, in place. */
+    static float[][] plusValues(float[][] advantages, ScoredGroup group) {
+        for (int index = 0; index < advantages.length; index++) {
             float[] values = group.group().completions().get(index).trace().values();
-            for (int token = 0; token < returns[index].length; token++) {
-                returns[index][token] += values[token];
+            for (int token = 0; token < advantages[index].length; token++) {
+                advantages[index][token] += values[token];
             }
         }
-        return returns;
+        return advantages;
     }
 
     @Override
     public AdvantageEstimator fittedTo(Batch batch, StepContext context) {
+        AdvantageEstimator fitted =
+                normalizedReturns ? new NormalizedGae(this, ValueScale.fittedTo((MappableBatch) batch, this)) : this;
         if (!whitened) {
-            return this;
+            return fitted;
         }
-        Moments all = batch.tokenMoments(this::estimate);
-        return new Whitened(this, all.mean(), all.deviation() + EPSILON);
+        Moments all = batch.tokenMoments(fitted::estimate);
+        return new Whitened(fitted, all.mean(), all.deviation() + EPSILON);
     }
 
-    /** Normalizes the advantages with batch statistics. The critic's targets are not normalized. */
-    private record Whitened(GeneralizedAdvantage of, double mean, double divisor) implements AdvantageEstimator {
+    /** Normalizes the advantages with batch statistics, and leaves the critic's targets as they are. */
+    private record Whitened(AdvantageEstimator of, double mean, double divisor) implements CriticEstimator {
+        @Override
+        public float[][] values(ScoredGroup group) {
+            return CriticEstimator.valuesOf(of, group);
+        }
+
         @Override
         public boolean usesCritic() {
             return true;

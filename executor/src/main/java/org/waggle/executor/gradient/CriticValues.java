@@ -38,17 +38,6 @@ public record CriticValues(int microBatchTokens) implements Serializable {
                 .toArray(float[][]::new);
     }
 
-    /** Returns value minus return for each token, [completions][tokens]. */
-    public static float[][] errors(ScoredGroup group, float[][] returns) {
-        float[][] errors = of(group);
-        for (int i = 0; i < errors.length; i++) {
-            for (int token = 0; token < errors[i].length; token++) {
-                errors[i][token] -= returns[i][token];
-            }
-        }
-        return errors;
-    }
-
     /** Returns the group with a number added to all values. */
     public static ScoredGroup shifted(ScoredGroup group, float bias) {
         List<Completion> completions = new ArrayList<>();

@@ -31,12 +31,17 @@ public final class InitialValues {
         });
     }
 
-    /** Returns the value head's part of a completion's values or returns, [tokens]. */
-    static float[] subtractedFrom(float[] values, Completion completion) {
-        float[] rest = Arrays.copyOf(values, completion.length());
+    /** Returns the initial value before each token, [tokens]; zeros without an initial critic. */
+    public static float[] of(Completion completion) {
         Attachment attached = completion.attachments().get(ATTACHMENT);
-        float[] initial = attached == null ? new float[0] : attached.floats();
-        for (int token = 0; token < Math.min(rest.length, initial.length); token++) {
+        return Arrays.copyOf(attached == null ? new float[0] : attached.floats(), completion.length());
+    }
+
+    /** Returns the value head's part of a completion's values or returns, [tokens]. */
+    public static float[] subtractedFrom(float[] values, Completion completion) {
+        float[] rest = Arrays.copyOf(values, completion.length());
+        float[] initial = of(completion);
+        for (int token = 0; token < rest.length; token++) {
             rest[token] -= initial[token];
         }
         return rest;

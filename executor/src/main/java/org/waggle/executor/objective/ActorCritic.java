@@ -33,7 +33,7 @@ public record ActorCritic(
 
         @Default("0.1") @Doc("Value loss coefficient, > 0.") double valueCoefficient,
 
-        @Default("0.2") @Doc("Clip range of the value prediction around its value at rollout time, > 0.")
+        @Default("0.2") @Doc("Clip range of the value prediction around its value at rollout time, > 0; in standard deviations if returns are normalized.")
         double valueClip,
 
         @Default("token-mean") @Doc("Value loss aggregation: token-mean, sequence-mean or fixed-length-mean.")
@@ -41,7 +41,7 @@ public record ActorCritic(
 
         @Later("false")
         @Default("true")
-        @Doc("Whether the value head has a bias. A new bias starts at the first batch's mean reward.")
+        @Doc("Whether the value head has a bias. With raw returns, a new bias starts at the first batch's mean reward.")
         boolean valueBias,
 
         @Later("0")

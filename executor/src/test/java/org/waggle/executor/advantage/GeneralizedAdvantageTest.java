@@ -45,7 +45,7 @@ class GeneralizedAdvantageTest {
         ScoredGroup group = new ScoredGroup(plain.group().with(List.of(drifted)), plain.channels(), plain.rewards());
 
         // The token rewards are -0.25 × 2 and 1 + 0.25 × 1.
-        assertThat(new GeneralizedAdvantage(1, 1, false, 0.25, "").returns(group))
+        assertThat(new GeneralizedAdvantage(1, 1, false, 0.25, "", false).returns(group))
                 .isDeepEqualTo(new float[][] {{0.75f, 1.25f}});
     }
 

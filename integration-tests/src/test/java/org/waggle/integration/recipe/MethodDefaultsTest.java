@@ -109,7 +109,7 @@ class MethodDefaultsTest {
     @Test
     void aStoredRecipeWithoutTheCriticsKeysKeepsItsCritic() {
         Reinforcement ppo = (Reinforcement) last("ppo");
-        assertThat(ppo.advantage()).isEqualTo(new GeneralizedAdvantage(1, 1, true));
+        assertThat(ppo.advantage()).isEqualTo(new GeneralizedAdvantage(1, 1, true, 0, "", true));
         assertThat(ppo.objective().valueBias()).isTrue();
         assertThat(ppo.objective().valueLearningRate()).isEqualTo(3e-4);
 

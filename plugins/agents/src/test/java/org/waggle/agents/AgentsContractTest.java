@@ -55,7 +55,7 @@ class AgentsContractTest {
                             3,
                             1e-4,
                             32),
-                    new DistillationBonus(1, 64, 3e-4, 32),
+                    new DistillationBonus(1, 64, 3e-4, 32, 0.99),
                     new ExpertRestarts(5, 1, "", 50, environment, 1));
         }
     }

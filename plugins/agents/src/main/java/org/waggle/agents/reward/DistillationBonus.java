@@ -19,6 +19,7 @@ import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.Scores;
 import org.waggle.common.data.Seed;
 import org.waggle.common.failure.Check;
+import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.LearnedReward;
 import org.waggle.common.spi.StepContext;
 
@@ -29,7 +30,7 @@ import org.waggle.common.spi.StepContext;
  * <pre>b(s) = |f(s) - mu(s)|² / d</pre>
  *
  * A predictor that averages its n samples has E[b] = sigma² / n. With sigma = 0 this is Random Network Distillation
- * (arXiv:1810.12894). As there, the bonus is divided by a running standard deviation, here that of all earlier bonuses.
+ * (arXiv:1810.12894). As there, the bonus is divided by the running standard deviation of the intrinsic returns, R_t = gamma R_(t-1) + b_t, which here restart with each episode.
  * Both networks read {@link TextFeatures}, whose unit norm replaces observation normalization. The first step of a
  * phase has no statistics, and so no bonus.
  */
@@ -45,12 +46,17 @@ public record DistillationBonus(
         double learningRate,
 
         @Default("32") @Doc("Predictor updates per step, each on the targets of all of the step's visits, >= 1.")
-        int updates)
+        int updates,
+
+        @Later("0")
+        @Default("0.99")
+        @Doc("Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")
+        double gamma)
         implements LearnedReward {
     /**
      * The learned state of the bonus.
      *
-     * @param bonuses of all visits so far, before normalization
+     * @param bonuses their discounted sums at all visits so far, before normalization
      */
     record State(byte[] target, byte[] predictor, Moments bonuses) {}
 
@@ -60,6 +66,7 @@ public record DistillationBonus(
         Check.that(dimensions >= 1 && dimensions <= 4096, "dimensions", dimensions, "must be from 1 to 4096");
         Check.that(learningRate > 0 && Double.isFinite(learningRate), "learning-rate", learningRate, "must be > 0");
         Check.that(updates >= 1, "updates", updates, "must be >= 1");
+        Check.that(gamma >= 0 && gamma <= 1, "gamma", gamma, "must be in [0, 1]");
     }
 
     @Override
@@ -90,27 +97,27 @@ public record DistillationBonus(
 
     @Override
     public byte[] observe(ScoredGroup group, byte[] state, StepContext context) {
-        return Bytes.of(TurnTexts.of(group.group()).toList());
+        return Bytes.of(group.group().completions().stream().map(episode -> TurnTexts.of(episode).stream().filter(text -> !text.isEmpty()).toList()).toList());
     }
 
     @Override
     public byte[] after(byte[] state, List<byte[]> observations, StepContext context) {
         SortedMap<String, Integer> visits = new TreeMap<>();
-        observations.forEach(texts ->
-                Stream.of(Bytes.read(texts, String[].class)).forEach(text -> visits.merge(text, 1, Integer::sum)));
+        List<String[]> episodes = observations.stream().flatMap(group -> Stream.of(Bytes.read(group, String[][].class))).toList();
+        episodes.stream().flatMap(Stream::of).forEach(text -> visits.merge(text, 1, Integer::sum));
         if (visits.isEmpty()) {
             return state;
         }
         State before = state.length == 0 ? initial(context.seed()) : Bytes.read(state, State.class);
         TextMlp target = TextMlp.read(before.target());
         TextMlp predictor = TextMlp.read(before.predictor());
-        Moments bonuses = before.bonuses();
+        Map<String, Double> bonuses = new HashMap<>();
         int total = visits.values().stream().mapToInt(Integer::intValue).sum();
         List<TextMlp.Term> loss = new ArrayList<>();
         for (Map.Entry<String, Integer> visit : visits.entrySet()) {
             TextFeatures input = TextFeatures.of(visit.getKey());
             int count = visit.getValue();
-            bonuses = bonuses.and(new Moments(count, bonus(target, predictor, input), 0));
+            bonuses.put(visit.getKey(), bonus(target, predictor, input));
             double[] goal = meanOfSamples(
                     target.apply(input), count, context.seed().at("targets").at(loss.size()));
             loss.add(squaredError(input, goal, (double) count / total));
@@ -118,7 +125,16 @@ public record DistillationBonus(
         for (int update = 0; update < updates; update++) {
             predictor.update(loss, learningRate);
         }
-        return Bytes.of(new State(before.target(), predictor.bytes(), bonuses));
+        Moments returns = episodes.stream().map(episode -> returns(episode, bonuses)).reduce(before.bonuses(), Moments::and);
+        return Bytes.of(new State(before.target(), predictor.bytes(), returns));
+    }
+
+    private Moments returns(String[] episode, Map<String, Double> bonuses) {
+        double[] returns = Stream.of(episode).mapToDouble(bonuses::get).toArray();
+        for (int turn = 1; turn < returns.length; turn++) {
+            returns[turn] += gamma * returns[turn - 1];
+        }
+        return Moments.of(returns);
     }
 
     private State initial(Seed seed) {

@@ -17,7 +17,7 @@ class DistillationBonusTest {
 
     /** Returns each state's bonus before normalization, once the predictor has fitted 1, 2, 4, … visits. */
     private static double[] bonuses(double sigma) {
-        DistillationBonus reward = new DistillationBonus(sigma, 64, 1e-2, 400);
+        DistillationBonus reward = new DistillationBonus(sigma, 64, 1e-2, 400, 0.99);
         List<String> visits = IntStream.range(0, STATES.size())
                 .boxed()
                 .flatMap(i -> Collections.nCopies(1 << i, STATES.get(i)).stream())
@@ -49,7 +49,7 @@ class DistillationBonusTest {
 
     @Test
     void withTheDefaultsAVisitedObservationEarnsLessThanANewOne() {
-        DistillationBonus reward = new DistillationBonus(1, 64, 3e-4, 32);
+        DistillationBonus reward = new DistillationBonus(1, 64, 3e-4, 32, 0.99);
         byte[] state = new byte[0];
         assertThat(Played.scores(reward, state, List.of("hall"))).containsExactly(0);
         for (int step = 1; step <= 8; step++) {
@@ -63,8 +63,17 @@ class DistillationBonusTest {
 
     @Test
     void singleTurnsAreRejected() {
-        assertThatThrownBy(() -> new DistillationBonus(1, 64, 3e-4, 32)
+        assertThatThrownBy(() -> new DistillationBonus(1, 64, 3e-4, 32, 0.99)
                         .score(Examples.group(Examples.PROBLEM, "2"), Examples.CONTEXT))
                 .hasMessageStartingWith("Missing value: environment");
+    }
+
+    /** A predictor that hardly learns pays the same b twice, so the returns are b and 1.5 b, with deviation b / 4. */
+    @Test
+    void theBonusIsDividedByTheDeviationOfItsDiscountedSums() {
+        DistillationBonus reward = new DistillationBonus(1, 64, 1e-12, 1, 0.5);
+        byte[] state = Played.step(reward, new byte[0], 1, List.of("hall", "hall"));
+
+        assertThat(Played.scores(reward, state, List.of("hall"))[0]).isCloseTo(4, within(1e-4));
     }
 }

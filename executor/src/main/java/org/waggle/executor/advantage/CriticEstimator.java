@@ -1,0 +1,16 @@
+package org.waggle.executor.advantage;
+
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.spi.AdvantageEstimator;
+import org.waggle.executor.gradient.CriticValues;
+
+/** An estimator whose value estimates may differ from the critic's recorded outputs. */
+public interface CriticEstimator extends AdvantageEstimator {
+    /** Returns the value estimates, on the scale of {@link #returns}, [completions][tokens]. */
+    float[][] values(ScoredGroup group);
+
+    /** Returns the value estimates of any estimator that uses a critic, [completions][tokens]. */
+    static float[][] valuesOf(AdvantageEstimator estimator, ScoredGroup group) {
+        return estimator instanceof CriticEstimator own ? own.values(group) : CriticValues.of(group);
+    }
+}

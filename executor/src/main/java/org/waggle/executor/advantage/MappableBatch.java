@@ -1,0 +1,19 @@
+package org.waggle.executor.advantage;
+
+import java.io.Serializable;
+import java.util.List;
+import org.waggle.common.data.ScoredGroup;
+import org.waggle.common.spi.Batch;
+
+/** A batch that computes any statistic of its groups. The batches of a run all do. */
+public interface MappableBatch extends Batch {
+    /** A small, serializable statistic of a group, evaluated on executors. */
+    @FunctionalInterface
+    interface Statistic<T> extends Serializable {
+        /** Returns the statistic of a group, which may have dropped completions. */
+        T of(ScoredGroup group);
+    }
+
+    /** Returns each group's statistic in the order of their ids, whatever the partitioning. Takes one pass. */
+    <T> List<T> map(Statistic<T> statistic);
+}
