@@ -10,7 +10,6 @@ import org.waggle.common.data.GroupSummary;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.spi.Batch;
 import org.waggle.executor.advantage.MappableBatch;
 import org.waggle.executor.gradient.TokenCounter;
 

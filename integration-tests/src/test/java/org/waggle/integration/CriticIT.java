@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** PPO: a policy whose model has a critic too. */
@@ -92,8 +93,9 @@ class CriticIT {
     }
 
     /** The reward is the sum in the prompt, whatever the policy writes. */
-    @Test
-    void aCriticStartsAtTheMeanRewardAndLearnsWhatThePromptPredicts() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"true, 8", "false, 1"})
+    void aCriticStartsAtTheMeanRewardAndLearnsWhatThePromptPredicts(boolean normalized, int steps) throws IOException {
         String recipe = """
             models: {policy: {type: random-llama, alphabet: "0123456789+=", max-positions: 16, hidden-size: 32}}
             task: {type: addition, min-operand: 1, max-operand: 2, prompt: "{a}+{b}=", held-out: 0}
@@ -101,20 +103,53 @@ class CriticIT {
             engine: {lanes: 1, rollout-lanes: 1, shards: 2, precision: float32}
             phases:
               - type: ppo
-                steps: 8
+                steps: %d
                 problems: 64
                 epochs: 1
+                advantage: {normalized-returns: %s}
                 sampler: {settings: {max-tokens: 3}}
                 objective: {type: entropy-bonus, objective: actor-critic}
                 optimizer: {learning-rate: 1e-5, schedule: {shape: constant, warm-up: 0, final-fraction: 1}}
-            """;
-        List<MetricsLine> lines = trained(Files.writeString(folder.resolve("sums.yaml"), recipe), "sums")
+            """.formatted(steps, normalized);
+        List<MetricsLine> lines = trained(Files.writeString(folder.resolve("sums.yaml"), recipe), "sums-" + normalized)
                 .metrics();
 
         MetricsLine first = lines.get(0);
-        assertThat(number(first, "critic/value")).isCloseTo(number(first, "reward/mean"), within(1e-5));
+        assertThat(number(first, "critic/value"))
+                .isCloseTo(normalized ? 0 : number(first, "reward/mean"), within(1e-5));
         assertThat(number(first, "critic/explained_variance")).isCloseTo(0, within(1e-5));
-        assertThat(number(lines.get(7), "critic/explained_variance")).isGreaterThan(0.2);
+        if (steps > 1) {assertThat(number(lines.get(steps - 1), "critic/explained_variance")).isGreaterThan(0.2);}
+    }
+
+    private static RunFiles maze(int weight) throws IOException {
+        String recipe = """
+            models:
+              policy: {type: random-llama, alphabet: "0123,-+!nesw", hidden-size: 16, layers: 1, max-positions: 64,
+                chat-template: "{% for m in messages %}{{ m.content }}{{ eos_token if m.role == 'assistant' }}{% endfor %}"}
+            task: {type: maze, side: 3}
+            environment: {type: maze, rewards: [cells]}
+            episodes: {max-turns: 6, max-turn-tokens: 1}
+            rewards: {cells: environment}
+            evaluators: {}
+            engine: {lanes: 1, rollout-lanes: 1, shards: 1, precision: float32}
+            phases:
+              - {type: multi-turn, steps: 2, problems: 24, epochs: 2, sampler: {settings: {max-tokens: 40}},
+                  composer: {type: weighted-sum, weights: {cells: WEIGHT}}, objective: {value-learning-rate: 1e-2},
+                  optimizer: {learning-rate: 1e-3, schedule: {shape: constant, warm-up: 0}}}
+            """.replace("WEIGHT", String.valueOf(weight));
+        return trained(Files.writeString(folder.resolve("maze.yaml"), recipe), "maze-" + weight);
+    }
+
+    @Test
+    void turnRewardsOfAnyScaleTrainTheSamePolicy() throws IOException {
+        RunFiles small = maze(1);
+        RunFiles large = maze(100);
+
+        assertThat(floats(large.checkpoint(2).resolve("policy/model.safetensors")))
+                .containsExactly(floats(small.checkpoint(2).resolve("policy/model.safetensors")), within(1e-6f));
+        assertThat(large.metrics())
+                .allSatisfy(line ->
+                        assertThat(number(line, "critic/explained_variance")).isGreaterThan(0.05));
     }
 
     /** Step 1 of 2 of a run whose critic has no bias and lies beside the model, written by commit 57434d2c. */

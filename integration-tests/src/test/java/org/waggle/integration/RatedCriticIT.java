@@ -43,7 +43,7 @@ class RatedCriticIT {
             epochs: 1
             sampler: {settings: {max-tokens: 4}}
             composer: directional
-            advantage: {initial-critic: helpful}
+            advantage: {initial-critic: helpful, lambda: 1}
             optimizer: {learning-rate: 0.05, schedule: {shape: constant, warm-up: 0}}
         """;
 
@@ -80,8 +80,8 @@ class RatedCriticIT {
                 .contains("\"1\" : \"verbosity\"", "\"regression\"");
         assertThat(number(run, 13, "rollout_kl")).isCloseTo(0, within(1e-5));
         assertThat(Math.abs(number(run, 14, "rollout_kl"))).isGreaterThan(1e-3);
-        // Without initial values, a new value head would start at the mean reward.
-        assertThat(number(run, 13, "critic/value")).isNotCloseTo(number(run, 13, "reward/mean"), within(1e-3));
+        // Without initial values, a new value head would explain nothing.
+        assertThat(number(run, 13, "critic/explained_variance")).isGreaterThan(1e-3);
 
         Path adapter = run.checkpoint(14).resolve("policy/adapter_model.safetensors");
         byte[] expected = Files.readAllBytes(adapter);

@@ -78,7 +78,8 @@ record Critics(Reinforcement phase, int nodes) {
     }
 
     private static double explainedVariance(Batch batch, AdvantageEstimator estimator) {
-        Moments returns = batch.tokenMoments(group -> minus(CriticEstimator.valuesOf(estimator, group), errors(estimator, group)));
+        Moments returns = batch.tokenMoments(
+                group -> minus(CriticEstimator.valuesOf(estimator, group), errors(estimator, group)));
         // Equal returns still differ by float32 rounding.
         if (returns.deviation() <= 1e-6 * Math.max(1, Math.abs(returns.mean()))) {
             return Double.NaN;

@@ -109,7 +109,8 @@ final class ReinforcementSource implements ExperienceSource {
     }
 
     private Map<String, Double> advantageMetrics(Scored scored, ItemWorker worker) {
-        Map<String, Double> metrics = new TreeMap<>(critics.metrics(scored, node -> worker.estimators().get(node).component()));
+        Map<String, Double> metrics = new TreeMap<>(
+                critics.metrics(scored, node -> worker.estimators().get(node).component()));
         if (phase.advantage().usesReference()) {
             metrics.put(
                     "rollout_kl",

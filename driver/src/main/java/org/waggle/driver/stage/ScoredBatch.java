@@ -16,7 +16,6 @@ import org.waggle.common.data.Moments;
 import org.waggle.common.data.Pick;
 import org.waggle.common.data.Quantile;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.spi.Batch;
 import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.advantage.MappableBatch;
 import org.waggle.executor.gradient.TokenCounter;
@@ -29,7 +28,8 @@ import org.waggle.executor.gradient.TokenCounter;
  * @param picks the completions selected for training, for all nodes
  * @param scored Arrow batches of the scored groups of all nodes
  */
-record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRDD<ArrowBatch> scored) implements MappableBatch {
+record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRDD<ArrowBatch> scored)
+        implements MappableBatch {
     @Override
     public double entropyQuantile(double share) {
         return quantile(share, new TokenCounter.Entropies());
@@ -54,7 +54,8 @@ record ScoredBatch(int node, List<GroupSummary> groups, List<Pick> picks, JavaRD
     public <T> List<T> map(Statistic<T> statistic) {
         int own = node;
         SortedMap<GroupId, T> all = new TreeMap<>();
-        Transfers.collect(scored.map(batch -> statistics(batch, own, statistic))).forEach(part -> all.putAll(part));
+        Transfers.collect(scored.map(batch -> statistics(batch, own, statistic)))
+                .forEach(part -> all.putAll(part));
         return List.copyOf(all.values());
     }
 

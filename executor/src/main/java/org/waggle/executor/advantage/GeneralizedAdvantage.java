@@ -7,7 +7,6 @@ import org.waggle.common.data.Default;
 import org.waggle.common.data.Doc;
 import org.waggle.common.data.Moments;
 import org.waggle.common.data.ScoredGroup;
-import org.waggle.common.data.TokenTrace;
 import org.waggle.common.failure.Check;
 import org.waggle.common.recipe.Later;
 import org.waggle.common.spi.AdvantageEstimator;
@@ -33,7 +32,9 @@ import org.waggle.executor.gradient.ReferenceLogRatios;
  * score of the text before the token, plus the value head's output. So V starts out like a separate value model
  * initialized from the reward model, and the head learns the correction.
  *
- * <p>With {@code normalizedReturns}, V is fitted to each batch by {@link ValueScale}, and A_t and the critic's errors are in standard deviations of the returns. The value head shares the policy's layers, so a value loss in the units of large rewards would overwrite the policy.
+ * <p>With {@code normalizedReturns}, V is fitted to each batch by {@link ValueScale}, and A_t and the critic's errors
+ * are in standard deviations of the returns. The value head shares the policy's layers, so a value loss in the units of
+ * large rewards would overwrite the policy.
  *
  * <p>Papers: GAE (arXiv:1506.02438, equation 16); PPO (arXiv:1707.06347, equation 11). A truncated completion is
  * treated as terminal, as in other LLM trainers.
@@ -49,7 +50,9 @@ public record GeneralizedAdvantage(
         @Default("true") @Doc("Whether to normalize advantages to mean 0 and standard deviation 1 over the batch.")
         boolean whitened,
 
-        @Later @Default("0") @Doc("Coefficient of the KL penalty in each token's reward, >= 0, in reward units per nat.")
+        @Later
+        @Default("0")
+        @Doc("Coefficient of the KL penalty in each token's reward, >= 0, in reward units per nat.")
         double klCoefficient,
 
         @Later

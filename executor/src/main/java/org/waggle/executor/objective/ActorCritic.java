@@ -33,7 +33,9 @@ public record ActorCritic(
 
         @Default("0.1") @Doc("Value loss coefficient, > 0.") double valueCoefficient,
 
-        @Default("0.2") @Doc("Clip range of the value prediction around its value at rollout time, > 0; in standard deviations if returns are normalized.")
+        @Default("0.2")
+        @Doc(
+                "Clip range of the value prediction around its value at rollout time, > 0; in standard deviations if returns are normalized.")
         double valueClip,
 
         @Default("token-mean") @Doc("Value loss aggregation: token-mean, sequence-mean or fixed-length-mean.")

@@ -235,7 +235,7 @@ final class ExampleComponents {
             new TopEntropyTokens(0.2, new LeaveOneOut()),
             new RunningMean(),
             new GeneralizedAdvantage(1, 0.95, true),
- new GeneralizedAdvantage(1, 0.95, true, 0, "", true),
+            new GeneralizedAdvantage(1, 0.95, true, 0, "", true),
             new GeneralizedAdvantage(0.9, 0, false),
             new ClippedRatio(Aggregation.SEQUENCE_MEAN, 0.2, 0.28, 0.04),
             new ClippedRatio(Aggregation.TOKEN_MEAN, 0.2, 0.2, 0),

@@ -7,13 +7,20 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.waggle.common.data.Attachment;
 import org.waggle.common.data.BatchTotals;
+import org.waggle.common.data.Completion;
 import org.waggle.common.data.GroupId;
+import org.waggle.common.data.ScoredGroup;
 import org.waggle.common.data.TrainingItem;
 import org.waggle.common.data.TrainingSequence;
 import org.waggle.common.data.ValueTargets;
+import org.waggle.common.spi.AdvantageEstimator;
 import org.waggle.common.spi.ItemLoss;
 import org.waggle.common.spi.TokenArrays;
+import org.waggle.executor.Examples;
+import org.waggle.executor.LocalBatch;
+import org.waggle.executor.advantage.GeneralizedAdvantage;
 
 /** Objectives that train values: of a critic, and of several heads. */
 class CriticTest {
@@ -86,5 +93,49 @@ class CriticTest {
                 .isNotEqualTo(IntStream.range(0, 100)
                         .map(number -> (int) times[number])
                         .toArray());
+    }
+
+    /**
+     * The expected values are from {@code compute_rewards}, {@code compute_advantages} and {@code loss} of TRL 0.11.4's
+     * PPOTrainer.
+     */
+    @Test
+    void onRawReturnsPpoMatchesTrl() {
+        Completion drawn = Examples.completion(3, "2")
+                .attaching(Completion.REFERENCE_LOG_RATIOS, Attachment.of(new float[] {0.5f, -1, 2, 0.25f}));
+        ScoredGroup scored = Examples.scored(2);
+        ScoredGroup group = new ScoredGroup(
+                scored.group().with(List.of(drawn.with(drawn.trace().with(new float[] {0.5f, 3, -0.25f, 1, 0})))),
+                scored.channels(),
+                scored.rewards());
+        AdvantageEstimator gae = new GeneralizedAdvantage(0.9, 0.95, true, 0.05, "", false)
+                .fittedTo(new LocalBatch(List.of(group)), Examples.CONTEXT);
+        float[] advantages = gae.estimate(group)[0];
+        for (int token = 0; token < 4; token++) {
+            // TRL whitens with the sample variance, Waggle with the population's.
+            advantages[token] *= (float) Math.sqrt(3.0 / 4);
+        }
+        float[] old = {-1, -1, -1, -1};
+        TokenArrays tokens = new TokenArrays(
+                new float[] {-0.7f, -0.9f, -1.4f, -1.05f},
+                old,
+                old,
+                new float[4],
+                advantages,
+                drawn.trace().trained(),
+                new float[][] {{0.9f, 2.9f, -0.75f, 1.1f, 0}},
+                new ValueTargets(new float[] {0.5f, 3, -0.25f, 1}, gae.returns(group)[0]));
+
+        ItemLoss loss = new ActorCritic(POLICY, 0.1, 0.2, Aggregation.TOKEN_MEAN, true, 0)
+                .loss(
+                        new TrainingItem(new GroupId(1, 0, 0), new int[] {0}, List.of(), 1, 1),
+                        List.of(tokens),
+                        new BatchTotals(1, 1, 4, 9));
+
+        assertThat(loss.loss()).isCloseTo(0.2196016, within(1e-6));
+        assertThat(loss.derivatives().get(0).logp())
+                .containsExactly(new float[] {0, 0.393307f, -0.1536422f, -0.0717287f}, within(1e-6f));
+        assertThat(loss.derivatives().get(0).values()[0])
+                .containsExactly(new float[] {0, 0.0363841f, -0.0598578f, -0.0221875f, 0}, within(1e-6f));
     }
 }

@@ -30,9 +30,9 @@ import org.waggle.common.spi.StepContext;
  * <pre>b(s) = |f(s) - mu(s)|² / d</pre>
  *
  * A predictor that averages its n samples has E[b] = sigma² / n. With sigma = 0 this is Random Network Distillation
- * (arXiv:1810.12894). As there, the bonus is divided by the running standard deviation of the intrinsic returns, R_t = gamma R_(t-1) + b_t, which here restart with each episode.
- * Both networks read {@link TextFeatures}, whose unit norm replaces observation normalization. The first step of a
- * phase has no statistics, and so no bonus.
+ * (arXiv:1810.12894). As there, the bonus is divided by the running standard deviation of the intrinsic returns, R_t =
+ * gamma R_(t-1) + b_t, which here restart with each episode. Both networks read {@link TextFeatures}, whose unit norm
+ * replaces observation normalization. The first step of a phase has no statistics, and so no bonus.
  */
 @Doc("An exploration bonus for novel observations, by random distribution distillation (RDD).")
 public record DistillationBonus(
@@ -50,7 +50,8 @@ public record DistillationBonus(
 
         @Later("0")
         @Default("0.99")
-        @Doc("Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")
+        @Doc(
+                "Discount per observation of the intrinsic returns, whose standard deviation divides the bonus, in [0, 1].")
         double gamma)
         implements LearnedReward {
     /**
@@ -97,13 +98,19 @@ public record DistillationBonus(
 
     @Override
     public byte[] observe(ScoredGroup group, byte[] state, StepContext context) {
-        return Bytes.of(group.group().completions().stream().map(episode -> TurnTexts.of(episode).stream().filter(text -> !text.isEmpty()).toList()).toList());
+        return Bytes.of(group.group().completions().stream()
+                .map(episode -> TurnTexts.of(episode).stream()
+                        .filter(text -> !text.isEmpty())
+                        .toList())
+                .toList());
     }
 
     @Override
     public byte[] after(byte[] state, List<byte[]> observations, StepContext context) {
         SortedMap<String, Integer> visits = new TreeMap<>();
-        List<String[]> episodes = observations.stream().flatMap(group -> Stream.of(Bytes.read(group, String[][].class))).toList();
+        List<String[]> episodes = observations.stream()
+                .flatMap(group -> Stream.of(Bytes.read(group, String[][].class)))
+                .toList();
         episodes.stream().flatMap(Stream::of).forEach(text -> visits.merge(text, 1, Integer::sum));
         if (visits.isEmpty()) {
             return state;
@@ -125,7 +132,8 @@ public record DistillationBonus(
         for (int update = 0; update < updates; update++) {
             predictor.update(loss, learningRate);
         }
-        Moments returns = episodes.stream().map(episode -> returns(episode, bonuses)).reduce(before.bonuses(), Moments::and);
+        Moments returns =
+                episodes.stream().map(episode -> returns(episode, bonuses)).reduce(before.bonuses(), Moments::and);
         return Bytes.of(new State(before.target(), predictor.bytes(), returns));
     }
 
