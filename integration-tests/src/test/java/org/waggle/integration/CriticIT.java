@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.waggle.driver.metrics.MetricsLine;
 
 /** PPO: a policy whose model has a critic too. */
@@ -118,7 +117,10 @@ class CriticIT {
         assertThat(number(first, "critic/value"))
                 .isCloseTo(normalized ? 0 : number(first, "reward/mean"), within(1e-5));
         assertThat(number(first, "critic/explained_variance")).isCloseTo(0, within(1e-5));
-        if (steps > 1) {assertThat(number(lines.get(steps - 1), "critic/explained_variance")).isGreaterThan(0.2);}
+        if (steps > 1) {
+            assertThat(number(lines.get(steps - 1), "critic/explained_variance"))
+                    .isGreaterThan(0.2);
+        }
     }
 
     private static RunFiles maze(int weight) throws IOException {
