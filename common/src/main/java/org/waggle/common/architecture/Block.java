@@ -52,7 +52,7 @@ public record Block(
      */
     public record Rotary(List<Float> frequencies, double factor) implements Serializable {}
 
-    /** Declares a block. Names are relative to its prefix, and those of modules have no {@code .weight}. */
+    /** Builds a block. Weight and module names are relative to the block's prefix; module names omit {@code .weight}. */
     public static final class Builder {
         /** Transformers' activation functions, numbered as in {@code activate} of blocks.py. */
         private static final Map<String, Integer> ACTIVATIONS = Map.of(
@@ -71,17 +71,17 @@ public record Block(
             this.prefix = prefix;
         }
 
-        /** Declares a table [entries, width] for {@code lookup}. */
+        /** Declares an embedding table [entries, width] for the script function {@code lookup}. */
         public Builder embedding(String module, int entries, int width) {
             return add(module + ".weight", Role.EMBEDDING, entries, width);
         }
 
-        /** Declares a matrix [outputs, inputs] for {@code dense}. */
+        /** Declares a matrix [outputs, inputs] for the script function {@code dense}. */
         public Builder linear(String module, int inputs, int outputs) {
             return add(module + ".weight", Role.LINEAR, outputs, inputs).activations((long) inputs + outputs);
         }
 
-        /** Declares a matrix [inputs, outputs] for {@code dense_transposed}. */
+        /** Declares a matrix [inputs, outputs] for the script function {@code dense_transposed}. */
         public Builder transposedLinear(String module, int inputs, int outputs) {
             return add(module + ".weight", Role.TRANSPOSED_LINEAR, inputs, outputs)
                     .activations((long) inputs + outputs);
@@ -96,7 +96,7 @@ public record Block(
             return this;
         }
 
-        /** Declares the weight for {@code rms}. */
+        /** Declares an RMSNorm weight for the script function {@code rms}. */
         public Builder rmsNorm(String module, int width) {
             return tensor(module + ".weight", width).activations(2L * width);
         }
@@ -106,18 +106,18 @@ public record Block(
             return tensor(module + ".weight", width).bias().activations(width);
         }
 
-        /** Declares a tensor of any rank for {@code param}. LoRA leaves it frozen. */
+        /** Declares a tensor of any rank, which the script reads with {@code param}. LoRA leaves it frozen. */
         public Builder tensor(String name, int... extents) {
             return add(name, Role.OTHER, extents);
         }
 
-        /** Configures {@code heads} and {@code attend}. */
+        /** Sets the layer's attention, which the script functions {@code heads} and {@code attend} use. */
         public Builder attention(Attention ofLayer) {
             attention = ofLayer;
             return this;
         }
 
-        /** Configures {@code rope}; see {@link Rotary}. */
+        /** Sets the rotary embedding that the script function {@code rope} applies; see {@link Rotary}. */
         public Builder rotary(float[] frequencies, double factor) {
             rotary = new Rotary(
                     IntStream.range(0, frequencies.length)
@@ -127,7 +127,7 @@ public record Block(
             return this;
         }
 
-        /** Sets a number for {@code setting}, or in a layer for {@code layer_setting}. The norms read {@code eps}. */
+        /** Sets a number that the script reads with {@code setting}, or with {@code layer_setting} if this block is a layer. The normalization functions read the key {@code eps}. */
         public Builder setting(String key, double value) {
             Check.that(Double.isFinite(value), key, value, "must be finite");
             Check.that(!key.equals("eps") || value > 0, "norm-epsilon", value, "must be > 0");
@@ -135,7 +135,7 @@ public record Block(
             return this;
         }
 
-        /** Selects the function of {@code activate} by a configuration key, outside the layers. The default is SiLU. */
+        /** Reads from a configuration key which activation the script function {@code activate} applies. Call this on the outer block, not on a layer. Without this call, the activation is SiLU. */
         public Builder activation(ConfigNode config, String key, String otherwise) {
             String name = config.oneOf(key, otherwise, new TreeSet<>(ACTIVATIONS.keySet()).toArray(String[]::new));
             return setting("activation", Objects.requireNonNull(ACTIVATIONS.get(name), name));

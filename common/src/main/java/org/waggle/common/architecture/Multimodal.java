@@ -30,7 +30,7 @@ public record Multimodal(String modelType, List<String> classes, Architecture te
         unsupported = List.copyOf(unsupported);
     }
 
-    /** Returns the object of any {@code config.json} that has the vocabulary size and the special tokens' ids. */
+    /** Returns the object with the vocabulary size and special token ids: {@code text_config} if present, else the root of {@code config.json}. */
     public static JsonNode textKeys(JsonNode config) {
         return config.path(TEXT_CONFIG).isObject() ? config.path(TEXT_CONFIG) : config;
     }

@@ -17,7 +17,7 @@ public record RotaryEmbedding(double theta, RopeScaling scaling, double fraction
         Check.that(fraction > 0 && fraction <= 1, "partial_rotary_factor", fraction, "must be in (0, 1]");
     }
 
-    /** Rotates whole heads. */
+    /** Creates an embedding that rotates all features of each head. */
     public RotaryEmbedding(double theta, RopeScaling scaling) {
         this(theta, scaling, 1);
     }

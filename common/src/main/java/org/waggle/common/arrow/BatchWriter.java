@@ -120,7 +120,7 @@ final class BatchWriter<R> implements AutoCloseable {
         return this;
     }
 
-    /** Two columns: maps from names to bytes, and from the same names to media types. */
+    /** Writes attachments as two map columns: name to bytes, and name to media type. */
     BatchWriter<R> attachments(Function<R, Map<String, Attachment>> value) {
         List<Map<String, Attachment>> maps = column(value);
         List<Attachment> all = values(maps);

@@ -32,7 +32,7 @@ public record Manifest(
     /** The version that is written, and the only one that is read. */
     public static final int VERSION = 1;
 
-    /** The key in {@code state} of {@link #resultStep}. */
+    /** The key under which {@code state} stores {@link #resultStep}. */
     public static final String RESULT = "result";
 
     private static final String RECOVERY = "recovery";
@@ -42,7 +42,7 @@ public record Manifest(
         files = List.copyOf(files);
     }
 
-    /** Marks a checkpoint that the recipe did not ask for, which is kept only while it is the newest. */
+    /** Returns a copy marked as a recovery checkpoint. The recipe does not schedule such a checkpoint, and it is kept only while it is the newest. */
     public Manifest forRecovery() {
         ObjectNode marked = state.deepCopy();
         return withState(marked.put(RECOVERY, true));
@@ -53,12 +53,12 @@ public record Manifest(
         return new Manifest(version, run, step, updates, phase, created, files, other);
     }
 
-    /** Returns whether {@link #forRecovery} marked it. Jackson would write a method named {@code is…} as a key. */
+    /** Returns whether this is a recovery checkpoint; see {@link #forRecovery}. The name avoids the prefix {@code is}, which would make Jackson serialize the result. */
     public boolean onlyForRecovery() {
         return state.path(RECOVERY).asBoolean();
     }
 
-    /** Returns the step of the checkpoint that is the run's result while this one is the latest. */
+    /** Returns the step of the run's result as of this checkpoint: the best step so far with {@code checkpoints.result: best}, else this checkpoint's step. */
     public int resultStep() {
         return state.path(RESULT).asInt(step);
     }

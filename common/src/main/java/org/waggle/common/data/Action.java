@@ -9,7 +9,7 @@ import java.util.List;
  * @param calls in the order written; always empty in an episode without tools
  */
 public record Action(String text, List<ToolCall> calls) {
-    /** Closes the reasoning at the start of a turn. */
+    /** The tag that ends the reasoning block at the start of a turn. */
     public static final String END_OF_REASONING = "</think>";
 
     /** Copies the list. */

@@ -31,12 +31,12 @@ public record Attachment(String mediaType, byte[] bytes) {
         return values;
     }
 
-    /** Returns it as a {@code data:} URI (RFC 2397). */
+    /** Returns this attachment as a {@code data:} URI (RFC 2397). */
     public String uri() {
         return "data:%s;base64,%s".formatted(mediaType, Base64.getEncoder().encodeToString(bytes));
     }
 
-    /** Returns the bytes of all attachments together. */
+    /** Returns the total size of the attachments in bytes. */
     public static long size(Map<String, Attachment> attachments) {
         return attachments.values().stream()
                 .mapToLong(each -> each.bytes.length)

@@ -12,6 +12,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Auto {
-    /** How it is decided. */
+    /** The rule that resolves the key. */
     Choice value();
 }

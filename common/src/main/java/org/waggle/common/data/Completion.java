@@ -88,7 +88,7 @@ public record Completion(
         this(sample, tokens, text, trace, stop, origin, extra, Map.of());
     }
 
-    /** Returns what the model generated, unless that is text. */
+    /** Returns the model's non-text output, such as an image; empty for a text completion. */
     public Optional<Attachment> output() {
         return Optional.ofNullable(attachments.get(Attachment.OUTPUT));
     }

@@ -68,7 +68,7 @@ public record Group(
         return parts.get(0).with(Arrays.copyOf(first, common), completions);
     }
 
-    /** Returns the same group with another prompt and its completions. */
+    /** Returns a copy with other prompt tokens and completions. */
     public Group with(int[] prompt, List<Completion> others) {
         return new Group(id, problem, prompt, policyVersion, settings, others);
     }
@@ -78,7 +78,7 @@ public record Group(
         return with(promptTokens, others);
     }
 
-    /** Returns the bytes of all its attachments. */
+    /** Returns the total size of the completions' attachments in bytes. */
     public long attachedBytes() {
         return completions.stream()
                 .mapToLong(completion -> Attachment.size(completion.attachments()))

@@ -34,7 +34,7 @@ public record LoggedMetrics(Map<String, List<Double>> values) implements Seriali
                         entry.getValue().lines().map(Double::valueOf).toList()))));
     }
 
-    /** Joins the values of equal names. */
+    /** Merges metrics, concatenating the values that were logged under the same name. */
     public static LoggedMetrics concat(Stream<LoggedMetrics> parts) {
         Map<String, List<Double>> all = new TreeMap<>();
         parts.forEach(part -> part.values.forEach((name, logged) ->
@@ -42,7 +42,7 @@ public record LoggedMetrics(Map<String, List<Double>> values) implements Seriali
         return new LoggedMetrics(all);
     }
 
-    /** Returns them as entries of {@link Completion#extra}, one value a line. */
+    /** Returns the metrics as entries of {@link Completion#extra}, with each metric's values separated by line breaks. */
     public Map<String, String> asExtra() {
         Map<String, String> extra = new TreeMap<>();
         values.forEach((name, logged) ->

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads and copies the records that components are, whichever jar defines them. */
+/** Reads and copies component records by reflection, whichever jar defines them. */
 public final class Records {
     private static final Pattern WORD_BOUNDARY = Pattern.compile("([a-z0-9])([A-Z])");
 

@@ -4,11 +4,11 @@ import java.util.Comparator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Choices among log-weights. */
+/** Softmax, sampling and ranking over arrays of logits. */
 public final class Softmax {
     private Softmax() {}
 
-    /** Returns weights in proportion to exp(logits), of which the largest is 1. */
+    /** Returns unnormalized softmax weights, exp(logit − largest logit). */
     public static double[] weights(double[] logits) {
         double max = logits[argmax(logits)];
         return DoubleStream.of(logits).map(logit -> Math.exp(logit - max)).toArray();
@@ -37,7 +37,7 @@ public final class Softmax {
                 / scale;
     }
 
-    /** Returns the indices of the {@code count} largest values, largest first; of equal ones, the earlier first. */
+    /** Returns the indices of the {@code count} largest values, largest first. Ties go to the lower index. */
     public static int[] best(double[] values, int count) {
         return IntStream.range(0, values.length)
                 .boxed()

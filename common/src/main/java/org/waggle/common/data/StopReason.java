@@ -6,6 +6,6 @@ public enum StopReason {
     END_OF_SEQUENCE,
     /** The text reached a stop string. */
     STOP_STRING,
-    /** It was truncated at the token limit. */
+    /** The completion was truncated at the token limit. */
     LENGTH
 }

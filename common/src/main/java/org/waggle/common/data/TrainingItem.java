@@ -35,7 +35,7 @@ public record TrainingItem(
         return sequences.stream().mapToInt(TrainingSequence::trainedTokens).sum();
     }
 
-    /** Returns the bytes of all its attachments. */
+    /** Returns the total size of the sequences' attachments in bytes. */
     public long attachedBytes() {
         return sequences.stream()
                 .mapToLong(sequence -> Attachment.size(sequence.attachments()))

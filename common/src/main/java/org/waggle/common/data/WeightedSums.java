@@ -30,7 +30,7 @@ public record WeightedSums(SortedMap<String, double[]> sums, SortedMap<String, D
         return this;
     }
 
-    /** Adds all of another's sums and maxima. */
+    /** Merges another accumulator's sums and maxima into this one. */
     public WeightedSums add(WeightedSums other) {
         other.maxima.forEach(this::max);
         other.sums.forEach((name, entry) -> add(name, entry[0], entry[1]));

@@ -15,25 +15,25 @@ public final class EpisodeMetrics {
     /** The share of observations that were cut to {@code episodes.max-observation-tokens}. */
     public static final String TRUNCATED_OBSERVATIONS = "episodes/truncated_observations";
 
-    /** Prefix of a tool's metrics, which its name and a suffix follow. */
+    /** Prefix of per-tool metric names. The tool's name and a suffix follow it. */
     public static final String TOOLS = "tools/";
 
-    /** Suffix of a tool's calls per episode. */
+    /** Suffix of the metric that counts a tool's calls per episode. */
     public static final String CALLS = "/calls";
 
-    /** Suffix of the share of a tool's calls that failed; missing if it was not called. */
+    /** Suffix of the metric for the fraction of a tool's calls that failed. The metric is absent if the tool was not called. */
     public static final String FAILURE_RATE = "/failure_rate";
 
-    /** Stands for a tool's name in the steps of an environment without tools. */
+    /** The placeholder tool name in metrics for the steps of an environment without tools. */
     public static final String STEP = "(step)";
 
-    /** Stands for a tool's name in calls that are malformed or name no tool of the episode. */
+    /** The placeholder tool name in metrics for calls that are malformed or name an unknown tool. */
     public static final String INVALID = "(invalid)";
 
     private static final int SCANNED_CHARACTERS = 200;
     private static final String TRACEBACK = "Traceback (most recent call last):";
 
-    /** How tools that catch their own exceptions report them. */
+    /** Matches the error text that tools typically return when they catch their own exceptions. */
     private static final Pattern ERROR_TEXT = Pattern.compile("""
         (?x) ^[^\\w{']* (?:
             (?:\\w+\\ ){0,2} (?:[\\w.]*(?:Error|Exception) | (?i:error|exception|failed|failure)) [*]* \\ ? [:!(]

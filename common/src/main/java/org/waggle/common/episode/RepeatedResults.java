@@ -11,15 +11,12 @@ import org.waggle.common.data.LoggedMetrics;
 import org.waggle.common.data.Observation;
 import org.waggle.common.data.ToolCall;
 
-/**
- * Measures how often a tool gives one result to different arguments, which shows a failure however it is worded.
- * Episodes log hashes of their calls, so the measure covers a whole step without sending text to the driver.
- */
+/** Measures how often a tool returns the same result for different arguments. That reveals a failing tool, whatever the wording of its error. Episodes log hashes of their calls, so the measure covers a whole step without sending text to the driver. */
 public final class RepeatedResults {
-    /** Suffix of the number of distinct calls of a tool in a step; missing if there are fewer than two. */
+    /** Suffix of the metric that counts a tool's distinct calls in a step. The metric is absent if there are fewer than two. */
     public static final String DISTINCT_CALLS = "/distinct_calls";
 
-    /** Suffix of the share of those calls that have the most common result. */
+    /** Suffix of the metric for the fraction of a tool's distinct calls that returned its most common result. */
     public static final String SAME_RESULT_RATE = "/same_result_rate";
 
     private static final String PREFIX = LoggedMetrics.HASHES + EpisodeMetrics.TOOLS;
@@ -47,7 +44,7 @@ public final class RepeatedResults {
         }
     }
 
-    /** Returns what an episode logs. A call that ends it, such as one that submits an answer, needs no result. */
+    /** Returns the hashes of an episode's tool calls, by metric name. Skips a turn that terminates the episode, since a call such as submitting an answer need not return a meaningful result. */
     static Map<String, List<Double>> hashes(Trajectory episode, List<String> tools) {
         Map<String, List<Double>> hashes = new TreeMap<>();
         int turns = episode.turns().size() - (episode.end() == Trajectory.End.TERMINATED ? 1 : 0);
@@ -61,7 +58,7 @@ public final class RepeatedResults {
         return hashes;
     }
 
-    /** Async tools may answer last, so only the results of one tool are in the order of its calls. */
+    /** Pairs a turn's calls of one tool with their results. Async tools may return last, so results match the call order only within one tool. */
     private static Stream<Call> calls(Trajectory.Turn turn, String tool) {
         List<ToolCall> calls = turn.action().calls().stream()
                 .filter(call -> call.name().equals(tool))
@@ -91,7 +88,7 @@ public final class RepeatedResults {
         return metrics;
     }
 
-    /** Different calculations for a single problem are expected to agree. */
+    /** Returns how many calls share the most common result, at least 1. Ignores numeric results if there is only one problem, since different calculations are then expected to agree. */
     private static long mostRepeated(List<Call> calls, long problems) {
         return calls.stream()
                 .filter(call -> problems > 1 || !call.isNumber())

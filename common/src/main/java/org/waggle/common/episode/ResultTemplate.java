@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.waggle.common.storage.Json;
 
-/** What remains of a tool's result without the echo of its arguments, ids, times and punctuation. */
+/** Reduces a tool's result to a template for comparison, by removing echoed arguments, ids, times and punctuation. */
 final class ResultTemplate {
-    /** An echo may be cut short, but a shorter match with the start of an argument may be chance. */
+    /** Minimum characters that must match an argument's start to count as a truncated echo. A shorter match may be a coincidence. */
     private static final int MIN_PARTIAL_ECHO = 12;
 
-    /** Bounds the work on a long result. */
+    /** Number of leading characters of a result that are normalized, to bound the work. The rest is kept unchanged. */
     private static final int MAX_CHARACTERS = 4000;
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\[nrt]|\\\\u(\\p{XDigit}{4})|(?:%\\p{XDigit}{2})++");
 
-    /** In scripts without case, which often have no spaces either, each letter counts as a word. */
+    /** Matches a word of lowercased text. In writing systems without case, which often have no spaces either, each letter counts as a word. */
     private static final Pattern WORD = Pattern.compile("(?:-(?=\\d))?[\\p{Ll}\\p{M}\\p{N}]+|[\\p{L}\\p{So}]");
 
     private static final Pattern ID_OR_TIME = Pattern.compile("""
@@ -33,15 +33,15 @@ final class ResultTemplate {
         | \\d\\d:\\d\\d:\\d\\d(?:[.,]\\d+)? | \\b\\d+(?:\\.\\d+)?\\ ?(?:ms|s)\\b
         """);
 
-    /** Fewer words around an id or a time are its label: it is then the result itself. */
+    /** Minimum words that must remain for ids and times to be removed. Fewer words are probably just a label, and the id or time is the actual result. */
     private static final int MIN_MESSAGE_WORDS = 3;
 
     private ResultTemplate() {}
 
     /**
-     * Returns the template, or the result itself if it consists only of what would be removed.
+     * Returns a result's template, or the stripped result if the template would be empty.
      *
-     * @param arguments the call's, as JSON
+     * @param arguments the tool call's arguments, as JSON
      */
     static String of(String result, String arguments) {
         List<String> echoes = values(arguments).map(ResultTemplate::words).toList();

@@ -32,11 +32,11 @@ public record Trajectory(ObjectNode opening, List<Turn> turns, Map<String, Doubl
 
     /** Why an episode ended. */
     public enum End {
-        /** The environment ended it, or the policy called no tool. */
+        /** The environment ended the episode, or the policy called no tool. */
         TERMINATED,
-        /** The environment cut it off. */
+        /** The environment truncated the episode. */
         TRUNCATED,
-        /** It reached the limit on turns. */
+        /** The episode reached its turn limit. */
         MAX_TURNS,
         /** No further turn fitted into the limit on tokens. */
         MAX_TOKENS,

@@ -2,10 +2,7 @@ package org.waggle.common.episode;
 
 import java.util.Locale;
 
-/**
- * Something that happened in an episode and that TRL's {@code GRPOTrainer} handles otherwise. Its metric is 1 in the
- * steps where it occurs and missing from the others, and a run prints its hint.
- */
+/** An event in an episode that TRL's {@code GRPOTrainer} handles differently. The event's metric is 1 in steps where it occurs and absent otherwise, and the run prints a hint about it. */
 public enum TrlDifference {
     /** A reward function read reasoning as part of a message's content. */
     REASONING("a reward function receives the model's reasoning as part of content, where TRL moves it to"
@@ -22,7 +19,7 @@ public enum TrlDifference {
     /** The episode went on after a call that could not be parsed. */
     MALFORMED_CALLS("a turn has a malformed tool call and observes an error, where TRL ends the episode; set"
             + " episodes.malformed-calls: end"),
-    /** An observation or the opening spelled a control token. */
+    /** An observation or the episode's prompt contained the text of a control token. */
     CONTROL_TOKENS("an observation or an episode's prompt contains a control token of the model, such as its"
             + " end-of-turn token, which is encoded as ordinary text, where TRL encodes the token; remove it from what"
             + " the tools, reset or the dataset return"),

@@ -17,7 +17,7 @@ public final class NoExec {
 
     private NoExec() {}
 
-    /** Returns the failure to report instead, if this is among the causes. */
+    /** Returns an error with a remedy, if any cause of the failure points to a {@code noexec} mount. */
     public static Optional<RunException> explain(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .flatMap(cause ->

@@ -12,25 +12,25 @@ import java.util.stream.Stream;
  * these rules. Credentials and queries are removed from URLs; any other secret becomes {@link #MASK}.
  */
 public final class Secrets {
-    /** Replaces a secret. */
+    /** The text that replaces a secret. */
     public static final String MASK = "***";
 
-    /** Shorter values, such as the 1 of {@code ?v=1}, occur in unrelated text too often to be masked there. */
+    /** Minimum length of a known secret for it to be masked. Shorter values, such as the 1 of {@code ?v=1}, occur too often in unrelated text. */
     private static final int SHORTEST_VALUE = 5;
 
     private static final Pattern NAME =
             Pattern.compile("(?i)(?:.*[-_])?(?:headers|authorization|token|password|secret|credentials|key|apikey)");
 
-    /** Outside HTTP a user name alone is no secret: {@code abfss://container@account}. */
+    /** Matches the credentials in a URL. Outside HTTP, a user name without a password is not a secret, as in {@code abfss://container@account}. */
     private static final Pattern USER_INFO =
             Pattern.compile("(?i)(?<=https?://)[^/?\\s]*@|(?<=://)[^/:@\\s]*+:[^/\\s]*@");
 
-    /** Excludes the punctuation of the surrounding sentence. */
+    /** Matches an HTTP or HTTPS URL, without trailing punctuation from the surrounding sentence. */
     private static final Pattern URL = Pattern.compile("(?i)https?://[^\\s\"']*[^\\s\"':,;.)]");
 
     private static final String QUOTED = "\"[^\"\\n]*+\"|'[^'\\n]*+'";
 
-    /** Settings as a command line or an override spells them; the first group is kept. */
+    /** Patterns of secret settings in command lines and overrides. The first group, the setting's name, is kept, and the rest is masked. */
     private static final List<Pattern> SETTINGS = Stream.of(
                     "(headers[\"']?[:=] *\\{)(?:" + QUOTED + "|\\$\\{\\w++}|[^}\\n])++",
                     "(headers(?:\\.[\\w-]++)?=)(?!\\{)(?:" + QUOTED + "|[^\"'(\\n]*[^\"'(\\s])",

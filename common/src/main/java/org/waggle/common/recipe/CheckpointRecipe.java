@@ -42,9 +42,9 @@ public record CheckpointRecipe(
         implements Serializable {
     /** The checkpoint that is used as a run's result. */
     public enum Result {
-        /** The latest one. */
+        /** The latest checkpoint. */
         LAST,
-        /** The best one. */
+        /** The checkpoint with the best value of the metric {@code checkpoints.best}. */
         BEST
     }
 

@@ -1,10 +1,7 @@
 package org.waggle.common.recipe;
 
-/**
- * A component that stands for another one. A recipe that a user writes gets the other in its place, so the alias itself
- * remains only in runs that were stored before it became one. Its keys cannot be {@code auto}.
- */
+/** A component that is an alias for another, its target. Reading a user's recipe replaces the alias with the target, so it remains only in runs stored before it became an alias. An alias's keys cannot be {@code auto}. */
 public interface ComponentAlias {
-    /** Returns the other component as YAML, which may leave out keys as any recipe does. */
+    /** Returns the target component as YAML, which may omit keys that have defaults. */
     String expanded();
 }

@@ -12,9 +12,9 @@ public record Criterion(String metric, Better better) {
     public enum Better {
         /** Lower for the validation loss and the training losses, else higher. */
         AUTO,
-        /** As for a reward. */
+        /** Higher is better, as for a reward. */
         HIGHER,
-        /** As for a loss. */
+        /** Lower is better, as for a loss. */
         LOWER
     }
 
@@ -23,7 +23,7 @@ public record Criterion(String metric, Better better) {
         return metric.startsWith(TRAIN) && !recipe.measured().contains(metric);
     }
 
-    /** Returns its name in {@code metrics.jsonl}. */
+    /** Returns the metric's name in {@code metrics.jsonl}. */
     public String loggedName(Recipe recipe) {
         return isOfTraining(recipe) ? metric.substring(TRAIN.length()) : "eval/" + metric;
     }

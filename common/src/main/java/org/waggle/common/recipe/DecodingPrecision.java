@@ -1,6 +1,6 @@
 package org.waggle.common.recipe;
 
-/** The type in which a CPU that computes in float32 holds its copy of the weights for decoding. */
+/** The data type of the weight copy used for decoding. Applies to CPUs that compute in float32. */
 public enum DecodingPrecision {
     /** Float16 for the base of a LoRA policy, which is packed once. Weights that change in every step stay exact. */
     AUTO,

@@ -39,7 +39,7 @@ public record EarlyStopping(
                 "must come with metric; or set checkpoints.better");
     }
 
-    /** Returns the metric that it watches. */
+    /** Returns the metric that early stopping monitors; by default, the metric that selects the best checkpoint. */
     public Criterion criterion(CheckpointRecipe checkpoints) {
         return metric.isEmpty() ? checkpoints.criterion() : new Criterion(metric, better);
     }

@@ -1,6 +1,6 @@
 package org.waggle.common.recipe;
 
-/** What an encoder reward model, such as BERT, reads of a prompt and its completion. */
+/** How a prompt and its completion are passed to an encoder reward model, such as BERT. */
 public enum EncoderInput {
     /** The format that Waggle trained the model with; for other models, the text pair. */
     AUTO,

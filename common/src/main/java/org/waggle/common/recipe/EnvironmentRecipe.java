@@ -29,7 +29,7 @@ public record EnvironmentRecipe(
         }
     }
 
-    /** Returns these keys of a recipe. */
+    /** Extracts the environment and episode settings from a full recipe. */
     public static EnvironmentRecipe of(Recipe recipe) {
         return new EnvironmentRecipe(
                 recipe.environment(),

@@ -27,7 +27,7 @@ public record EpisodeRecipe(
                 + " the final answer, as in TRL (end).")
         MalformedCalls malformedCalls)
         implements Serializable {
-    /** The defaults in full, because a stored recipe omits them and is read without filling in keys. */
+    /** The default limits as YAML. They are spelled out because a stored recipe omits them, and reading it does not fill in missing keys. */
     static final String DEFAULT_KEYS =
             "{max-turns: 10, max-turn-tokens: 0, max-observation-tokens: 256, max-prompt-tokens: 2048}";
 
@@ -39,7 +39,7 @@ public record EpisodeRecipe(
         Check.that(maxPromptTokens >= 1, "max-prompt-tokens", maxPromptTokens, "must be >= 1");
     }
 
-    /** Limits under which the policy observes its malformed calls. */
+    /** Creates limits with the default handling of malformed tool calls: the policy observes an error. */
     public EpisodeRecipe(int maxTurns, int maxTurnTokens, int maxObservationTokens, int maxPromptTokens) {
         this(maxTurns, maxTurnTokens, maxObservationTokens, maxPromptTokens, MalformedCalls.OBSERVE);
     }

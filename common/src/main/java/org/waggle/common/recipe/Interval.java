@@ -10,7 +10,7 @@ public final class Interval implements Serializable {
     /** After each pass over the training data. */
     public static final Interval PASS = new Interval("pass");
 
-    /** After no step. */
+    /** The interval that is never due. */
     public static final Interval NEVER = new Interval("never");
 
     public static final String FORMS = "a number of steps, a fraction of the phase below 1, pass or never";
@@ -23,7 +23,7 @@ public final class Interval implements Serializable {
         this.text = text;
     }
 
-    /** Returns a number of steps, or a fraction of the phase if it is below 1. With 0, no step is due. */
+    /** Creates an interval of a number of steps, or of a fraction of the phase if the number is below 1. With 0, no step is due. */
     public static Interval of(double steps) {
         Check.that(isValid(steps), "interval", steps, "must be " + FORMS);
         return new Interval(BigDecimal.valueOf(steps).stripTrailingZeros().toPlainString());
@@ -39,7 +39,7 @@ public final class Interval implements Serializable {
         return number() > 0 && number() < 1;
     }
 
-    /** Returns its length in a phase, rounded up as in transformers; 0 for {@link #PASS} and {@link #NEVER}. */
+    /** Returns the interval in steps for a phase of the given length, rounded up as in transformers; 0 for {@link #PASS} and {@link #NEVER}. */
     public int steps(int phaseSteps) {
         return (int) (isFraction() ? Math.ceil(number() * phaseSteps) : number());
     }

@@ -12,12 +12,12 @@ public sealed interface LastBatch extends Component {
         return rows;
     }
 
-    /** Returns what it stands for in a phase. */
+    /** Returns the rule that applies in a phase, with {@code auto} resolved. */
     default LastBatch in(PhaseRecipe phase) {
         return this;
     }
 
-    /** The default. */
+    /** The default: fills the batch unless the phase sets {@code passes}. With passes, it drops the remaining rows when training on rewards, and otherwise uses a smaller batch. */
     @Doc("Without passes, filled. With passes, as in TRL: dropped in a phase that trains on rewards, else smaller.")
     record Auto() implements LastBatch {
         @Override
@@ -29,11 +29,11 @@ public sealed interface LastBatch extends Component {
         }
     }
 
-    /** Batches ignore the ends of passes. */
+    /** Fills the batch with the first rows of the next pass. */
     @Doc("Fills the batch with the first rows of the next pass.")
     record Filled() implements LastBatch {}
 
-    /** As in transformers' Trainer. */
+    /** Trains on the remaining rows as a smaller batch, as transformers' Trainer does. */
     @Doc("Trains on the remaining rows as a smaller batch.")
     record Smaller(
             @Default("1")
@@ -52,7 +52,7 @@ public sealed interface LastBatch extends Component {
         }
     }
 
-    /** As in TRL's GRPOTrainer. */
+    /** Skips the remaining rows, as TRL's GRPOTrainer does. */
     @Doc("Skips the remaining rows. Each pass is shuffled anew, so they differ between passes.")
     record Dropped() implements LastBatch {
         @Override

@@ -12,9 +12,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Later {
-    /**
-     * The value, as YAML, that runs had before the key existed, if new runs get another by default. Such a key is
-     * always written.
-     */
+    /** The value, as YAML, to assume for runs that predate the key. Set it only if the default for new runs differs; the key is then always written. */
     String value() default "";
 }

@@ -163,7 +163,7 @@ public sealed interface ModelRecipe extends Serializable {
             Check.that(!path.isBlank(), "path", "''", "must be a model folder");
         }
 
-        /** Keeps the tokenizer's padding token and chat template. */
+        /** Creates settings that keep the tokenizer's padding token and chat template. */
         public Pretrained(
                 String path,
                 PromptRecipe prompts,
@@ -175,7 +175,7 @@ public sealed interface ModelRecipe extends Serializable {
             this(path, prompts, adapter, input, truncate, eosToken, quantization, "", "");
         }
 
-        /** Keeps the folder's quantization. */
+        /** Creates settings that keep the saved model's quantization. */
         public Pretrained(
                 String path,
                 PromptRecipe prompts,
@@ -186,19 +186,19 @@ public sealed interface ModelRecipe extends Serializable {
             this(path, prompts, adapter, input, truncate, eosToken, Quantization.AUTO);
         }
 
-        /** Keeps the tokenizer's EOS token. */
+        /** Creates settings that keep the tokenizer's EOS token. */
         public Pretrained(
                 String path, PromptRecipe prompts, AdapterRecipe adapter, EncoderInput input, boolean truncate) {
             this(path, prompts, adapter, input, truncate, "");
         }
 
-        /** Leaves an encoder's input settings as they are saved with it. */
+        /** Creates settings that keep the input format saved with an encoder model. */
         public Pretrained(String path, PromptRecipe prompts, AdapterRecipe adapter) {
             this(path, prompts, adapter, EncoderInput.AUTO, false);
         }
     }
 
-    /** The architecture of a folder, without its weights. */
+    /** A model that takes its architecture from a model folder, without loading that folder's weights. */
     @Doc("A diffusion model with random weights, built from the configuration files of a diffusers folder.")
     record FromConfig(
             @Resource(Resource.Kind.DRIVER)

@@ -32,12 +32,12 @@ public record Passes(long rows, int batchSize, LastBatch lastBatch) {
         return (long) Math.ceil(isFilled() ? passes * rows / batchSize : passes * stepsPerPass());
     }
 
-    /** Returns the passes that a number of steps make. */
+    /** Returns the number of passes, possibly fractional, completed after a number of steps. */
     public double after(long steps) {
         return isFilled() ? (double) steps * batchSize / rows : (double) steps / stepsPerPass();
     }
 
-    /** Returns the rows that a number of steps train on or skip. */
+    /** Returns the number of rows consumed after a number of steps, including skipped rows. */
     public long offset(long steps) {
         return isFilled() ? steps * batchSize : steps / stepsPerPass() * rows + steps % stepsPerPass() * batchSize;
     }

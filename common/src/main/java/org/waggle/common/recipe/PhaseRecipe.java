@@ -44,12 +44,12 @@ public interface PhaseRecipe extends Component {
         return false;
     }
 
-    /** False if it only samples or scores, and is not meant to make updates. */
+    /** Returns false if the phase only samples or scores, and is not meant to make updates. */
     default boolean trains() {
         return true;
     }
 
-    /** Whether one of its rewards calls the model that it trains; never in a swarm, whose nodes differ. */
+    /** Returns whether one of the phase's rewards calls the model being trained. Always false in a swarm, whose nodes differ. */
     default boolean judgesItself(Recipe recipe) {
         Set<String> called = new HashSet<>();
         for (Reward reward : (rewards().isEmpty() ? recipe.rewards() : rewards()).values()) {
@@ -64,7 +64,7 @@ public interface PhaseRecipe extends Component {
     /** Number of steps, or {@link #BY_PASSES}. */
     int steps();
 
-    /** Returns its length in passes over its data; 0 if it has only a number of steps. */
+    /** Returns the phase's length in passes over its data; 0 if the length is given only in steps. */
     default double passes() {
         return 0;
     }
@@ -124,7 +124,7 @@ public interface PhaseRecipe extends Component {
     /** Returns the optimizer settings. */
     OptimizerRecipe optimizer();
 
-    /** How often it evaluates. Unless that is never, its last step is evaluated too. */
+    /** Returns the evaluation interval. Unless the interval is {@code never}, the phase's last step is evaluated too. */
     Interval evaluateEvery();
 
     /**

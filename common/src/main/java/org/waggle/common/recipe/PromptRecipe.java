@@ -36,13 +36,13 @@ public sealed interface PromptRecipe extends Serializable {
             variables = Collections.unmodifiableMap(new TreeMap<>(variables));
         }
 
-        /** Leaves tools to the chat template. */
+        /** Creates a chat format in which the model's chat template formats tools. */
         public Chat(String system, Map<String, String> variables) {
             this(system, variables, ToolFormat.TEMPLATE);
         }
     }
 
-    /** Classifier-free guidance (arXiv:2207.12598): negative + scale × (prompt - negative), of the two predictions. */
+    /** Classifier-free guidance (arXiv:2207.12598). It combines the predictions for the prompt and the negative prompt as negative + scale × (prompt - negative). */
     @Doc("Classifier-free guidance for a text-to-image model. With plain prompts, the pipeline's default scale"
             + " applies.")
     record Guided(

@@ -24,7 +24,7 @@ public enum Purpose {
         this.heading = heading;
     }
 
-    /** Returns the title of its group. */
+    /** Returns the heading under which methods with this purpose are listed. */
     public String heading() {
         return heading;
     }

@@ -5,7 +5,7 @@ import org.waggle.common.failure.RunException;
 
 /** How the linear layers of a frozen model are stored in memory. */
 public enum Quantization {
-    /** As the model's folder has them, or as its adapter was trained. */
+    /** The quantization of the saved model, or the one that its adapter was trained with. */
     AUTO,
     /** As floating-point numbers. Quantized files are dequantized. */
     NONE,
@@ -13,9 +13,9 @@ public enum Quantization {
     NF4;
 
     /**
-     * Returns the quantization of a name.
+     * Parses a quantization's name, ignoring case.
      *
-     * @throws RunException if there is none
+     * @throws RunException if the name is unknown
      */
     public static Quantization parse(String name) {
         return Stream.of(values())

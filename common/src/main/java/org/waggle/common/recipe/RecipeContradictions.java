@@ -7,7 +7,7 @@ import org.waggle.common.spi.Sampler;
 
 /** Finds the keys of a recipe that contradict each other. */
 record RecipeContradictions(Recipe recipe) {
-    /** Returns one sentence for each. */
+    /** Returns one error message for each contradiction. */
     List<String> find() {
         List<String> found = new ArrayList<>();
         List<String> names = recipe.phases().stream().map(PhaseRecipe::name).toList();

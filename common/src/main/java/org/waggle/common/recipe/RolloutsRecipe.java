@@ -15,7 +15,7 @@ import org.waggle.common.spi.Evaluator;
 import org.waggle.common.spi.Resource;
 import org.waggle.common.spi.Sampler;
 
-/** Where RL phases sample their completions; {@link AuxiliaryGeneration} says when evaluators follow. */
+/** Where RL phases sample their completions. {@link AuxiliaryGeneration} decides whether evaluators sample there too. */
 public sealed interface RolloutsRecipe extends Component {
     /** Returns the number of steps by which sampling runs ahead of training. */
     default int staleness() {
@@ -27,7 +27,7 @@ public sealed interface RolloutsRecipe extends Component {
         return List.of();
     }
 
-    /** Returns these settings with another's connection keys, which do not affect results and may change on resume. */
+    /** Returns these settings with the connection keys of {@code other}. Those keys do not affect results and may change on resume. */
     default RolloutsRecipe connectedLike(RolloutsRecipe other) {
         return this;
     }
@@ -71,10 +71,10 @@ public sealed interface RolloutsRecipe extends Component {
             @Default("0") @Doc("0 samples from the current policy; 1 samples the next step during the current update.")
             int staleness)
             implements RolloutsRecipe {
-        /** vLLM raises lower temperatures to this one. */
+        /** The lowest positive temperature that vLLM supports; it raises lower ones to this value. */
         private static final double LOWEST_TEMPERATURE = 0.01;
 
-        /** vLLM rejects higher ones. */
+        /** The highest temperature that vLLM accepts. */
         private static final double HIGHEST_TEMPERATURE = 2;
 
         /** Validates every key, and removes a trailing {@code /v1} from the URLs. */

@@ -4,6 +4,6 @@ package org.waggle.common.recipe;
 public enum StartRecipe {
     /** The most recently promoted run, or the recipe's model if there is none. */
     PROMOTED,
-    /** The last one, whether it was promoted or not. */
+    /** The latest run, whether or not it was promoted. */
     NEWEST
 }

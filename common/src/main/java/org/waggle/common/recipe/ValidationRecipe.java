@@ -33,7 +33,7 @@ public record ValidationRecipe(
         Average average)
         implements Serializable {
 
-    /** The tasks that have a validation loss. */
+    /** When to compute a validation loss: only for datasets and tables, also for generated tasks, or never. */
     public enum Scope {
         DATASETS,
         ALWAYS,
@@ -63,7 +63,7 @@ public record ValidationRecipe(
         return examples == 0 ? heldOut : Math.min(examples, heldOut);
     }
 
-    /** Returns how many of a dataset's held-out examples the end of a phase uses. */
+    /** Returns how many of a dataset's held-out examples are evaluated at the end of a phase. */
     public long finalExamplesOf(long heldOut) {
         return finalExamples == 0 ? heldOut : Math.min(finalExamples, heldOut);
     }

@@ -31,10 +31,7 @@ public interface Allocator extends StepComponent {
         return false;
     }
 
-    /**
-     * Returns the environment that the phase's training episodes run in. An allocator that chooses their start states
-     * wraps the recipe's, which evaluations still use.
-     */
+    /** Returns the environment for the phase's training episodes. An allocator that chooses start states wraps the recipe's environment; evaluations still use it unwrapped. */
     default Environment environment(Environment recipes) {
         return recipes;
     }

@@ -35,7 +35,7 @@ public interface DecodingSession extends AutoCloseable {
      * @param only whether all other tokens are excluded
      */
     record Bias(int[] tokens, float[] shifts, boolean only) {
-        /** Changes nothing. */
+        /** The empty bias, which leaves the logits unchanged. */
         public static final Bias NONE = new Bias(new int[0], new float[0], false);
 
         /** Validates the lengths. */
@@ -47,7 +47,7 @@ public interface DecodingSession extends AutoCloseable {
             }
         }
 
-        /** Returns the bias that allows only these tokens, in their own proportions. */
+        /** Returns a bias that allows only these tokens, and keeps their relative probabilities. */
         public static Bias allowing(int... tokens) {
             return new Bias(tokens, new float[tokens.length], true);
         }
@@ -81,12 +81,11 @@ public interface DecodingSession extends AutoCloseable {
     void seat(Prefix prefix, int[] rows, int[] slots);
 
     /**
-     * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only they and a slot's
-     * last drawn token are computed; the cache before them is kept. The count of {@code min-tokens} restarts.
+     * Appends tokens that the policy did not sample, such as a tool's result, to occupied slots. Only these tokens and each slot's last sampled token pass through the model; the earlier KV cache is kept. The count of {@code min-tokens} restarts.
      *
      * @param slots distinct slots
-     * @param tokens for each slot; may be empty, and must leave room for one more token
-     * @throws UnsupportedOperationException unless overridden, as in all of Waggle's sessions
+     * @param tokens the tokens for each slot; may be empty, and must leave room for one more token
+     * @throws UnsupportedOperationException by default; all of Waggle's sessions override this method
      */
     default void append(int[] slots, int[][] tokens) {
         throw new UnsupportedOperationException(
@@ -94,8 +93,7 @@ public interface DecodingSession extends AutoCloseable {
     }
 
     /**
-     * Copies the sequence in slot {@code from[i]} to slot {@code to[i]}, with its KV cache, so nothing is computed
-     * again. All are read before any is written.
+     * Copies the sequence in slot {@code from[i]} to slot {@code to[i]}, with its KV cache, so nothing is recomputed. All source slots are read before any target slot is written.
      *
      * @param to distinct slots
      */
@@ -115,9 +113,8 @@ public interface DecodingSession extends AutoCloseable {
     /**
      * Returns candidates for the next token of each slot, without sampling.
      *
-     * @param top number of the most likely tokens to list first, by falling probability; at most the vocabulary is
-     *     listed
-     * @param named for each slot, tokens to list after those
+     * @param top number of most likely tokens to list first, by decreasing probability; capped at the vocabulary size
+     * @param named for each slot, additional tokens to list after the top tokens
      * @param temperature divides the logits; 0 counts as 1
      */
     default List<Candidates> peek(int[] slots, int top, List<int[]> named, double temperature) {

@@ -9,10 +9,7 @@ import org.waggle.common.data.Group;
 import org.waggle.common.data.Problem;
 import org.waggle.common.data.Seed;
 
-/**
- * What the policy interacts with over several turns. An exception or a timeout in it or its episodes fails that
- * episode, which then follows the phase's {@code failed-rewards}.
- */
+/** An environment, such as tools or a game, that the policy interacts with over several turns. An exception or timeout fails the affected episode, which is then handled according to the phase's {@code failed-rewards}. */
 public interface Environment extends Component {
     /**
      * Starts an episode. Called from many threads at once; it may block until a shared resource is free.
@@ -23,10 +20,7 @@ public interface Environment extends Component {
      */
     Episode open(Problem problem, Seed group, int sample);
 
-    /**
-     * Loads and validates what all episodes share, before each batch of them. An exception here stops the run even
-     * where failed episodes are dropped.
-     */
+    /** Loads and validates the resources that all episodes share. Called before each batch of episodes. An exception here stops the run, even if failed episodes are set to be dropped. */
     default void prepare() {}
 
     /** Returns false if it enforces its own time limits, instead of {@code engine.component-timeout-seconds}. */
@@ -34,14 +28,12 @@ public interface Environment extends Component {
         return true;
     }
 
-    /** Returns true if it may read any column of a dataset, so that rows keep them all, with their types. */
+    /** Returns whether the environment may read any dataset column. If so, rows keep all their columns, with the original types. */
     default boolean takesSourceColumns() {
         return false;
     }
 
-    /**
-     * Returns true if it builds each problem from a row's columns, so that rows with one prompt are different problems.
-     */
+    /** Returns whether the environment builds each problem from a row's columns. If so, rows with the same prompt count as different problems. */
     default boolean buildsProblems() {
         return false;
     }
@@ -57,11 +49,10 @@ public interface Environment extends Component {
     }
 
     /**
-     * Returns further entries for each completion's {@code extra}, [completions]. Called once per group and sampling
-     * round, in the JVM that ran the episodes.
+     * Returns further entries for each completion's {@code extra}, [completions]. Called once per group and sampling round, in the JVM that ran the episodes.
      *
      * @param group the completions of the episodes that did not fail, at least one
-     * @param episodes theirs, finished and closed
+     * @param episodes the episode of each completion, finished and closed
      */
     default List<Map<String, String>> annotate(Group group, List<Episode> episodes) {
         return Collections.nCopies(group.size(), Map.of());

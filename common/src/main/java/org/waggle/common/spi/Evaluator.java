@@ -21,7 +21,7 @@ public interface Evaluator extends Component {
     /** Returns the sampling settings for evaluation. */
     SamplingSettings sampling();
 
-    /** Returns a sampler whose settings are {@link #sampling}, unless completions are sampled plainly. */
+    /** Returns the sampler to evaluate with, whose settings are {@link #sampling}; empty for plain sampling. */
     default Optional<Sampler> search() {
         return Optional.empty();
     }

@@ -15,13 +15,13 @@ public interface Job extends Component {
     int steps();
 
     /**
-     * Starts or resumes the algorithm on the driver. {@code check} calls it too, so it should try the user's code.
+     * Starts or resumes the algorithm on the driver. {@code waggle check} also calls this method, so it should test the user's code.
      *
-     * @throws org.waggle.common.failure.RunException if the settings do not fit that code
+     * @throws org.waggle.common.failure.RunException if the settings are incompatible with the user's code
      */
     Session open(Start start);
 
-    /** What a session starts from. */
+    /** The seed and saved state that a session starts from. */
     interface Start {
         /** Returns the run's seed. */
         Seed seed();
@@ -58,7 +58,7 @@ public interface Job extends Component {
     /** The work of one task. */
     @FunctionalInterface
     interface Work<I, O> extends Serializable {
-        /** Returns the serializable outputs of each input in turn, which must not depend on the other inputs. */
+        /** Returns the serializable outputs in input order. An input's outputs must not depend on the other inputs. */
         List<O> apply(List<I> inputs);
     }
 }

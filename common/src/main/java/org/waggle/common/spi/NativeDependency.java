@@ -10,18 +10,18 @@ public interface NativeDependency extends Serializable {
     String name();
 
     /**
-     * Loads the library into this JVM, unless it is loaded.
+     * Loads the library into this JVM, unless it is already loaded.
      *
-     * @throws org.waggle.common.failure.RunException that says what to do, if it cannot be loaded
+     * @throws org.waggle.common.failure.RunException with a remedy, if the library cannot be loaded
      */
     void load();
 
     /** A component that needs native libraries besides libtorch. */
     interface Dependent {
         /**
-         * Returns them without loading any.
+         * Returns the required native libraries, without loading them.
          *
-         * @param storage the driver's, in case they depend on the format of a file
+         * @param storage the driver's storage, in case the libraries needed depend on a file's format
          */
         List<NativeDependency> nativeDependencies(Storage storage);
     }

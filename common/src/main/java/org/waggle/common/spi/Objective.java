@@ -32,33 +32,27 @@ public interface Objective extends Component {
         return List.of();
     }
 
-    /**
-     * Returns whether the model's final hidden state follows its values in {@link TokenArrays#values}, and may have
-     * derivatives. Only a decoder has one.
-     */
+    /** Returns whether the objective reads the model's final hidden state, which only decoders provide. The state is then appended to the value outputs in {@link TokenArrays#values}, and the loss may return derivatives for it. */
     default boolean readsHiddenStates() {
         return false;
     }
 
-    /** Returns whether its {@link #values} come from a trained head; a diffusion policy computes its own. */
+    /** Returns whether the {@link #values} come from a trained value head. A diffusion policy computes its values without such a head. */
     default boolean trainsValueHead() {
         return values() > 0;
     }
 
-    /** True if the single value of its critic has a bias, which starts at the first batch's mean reward. */
+    /** Returns whether the critic's scalar value head has a bias, which is initialized to the first batch's mean reward. */
     default boolean valueBias() {
         return false;
     }
 
-    /** Peak learning rate of the value head; 0 for that of the other weights. */
+    /** Returns the peak learning rate of the value head; 0 to use the same rate as the other weights. */
     default double valueLearningRate() {
         return 0;
     }
 
-    /**
-     * Returns false if it reads only values, so the model needs no LM head. An objective with a critic reads both
-     * log-probabilities and values from the same model.
-     */
+    /** Returns whether the objective trains a generative model. False if it reads only values, so the model needs no LM head. An objective with a critic reads both log-probabilities and values from the same model. */
     default boolean trainsWriter() {
         return !trainsValueHead();
     }
@@ -76,10 +70,7 @@ public interface Objective extends Component {
         return false;
     }
 
-    /**
-     * Returns whether it also needs a typical sample of the policy. The group's first completion then follows the pair
-     * as a third sequence. Only phases that train on groups provide it.
-     */
+    /** Returns whether the objective needs a typical sample of the policy in addition to a preference pair. The group's first completion then follows the pair as a third sequence. Only phases that train on groups provide this sample. */
     default boolean comparesTypical() {
         return false;
     }

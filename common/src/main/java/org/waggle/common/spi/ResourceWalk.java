@@ -15,10 +15,10 @@ import org.waggle.common.failure.RunException;
 import org.waggle.common.spi.Resources.Declared;
 
 /**
- * A position in a tree of records, maps and lists, below which declared values are replaced.
+ * Walks a tree of records, maps and lists, and replaces the values of keys annotated with {@code Resource}.
  *
- * @param key the position's path; empty at the root
- * @param owners the components around it by their paths
+ * @param key path of the current position; empty at the root
+ * @param owners the enclosing components with their paths, outermost first
  */
 record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function<Declared, String> replacement) {
     static Map<String, Resource> annotations(Class<?> type) {
@@ -32,7 +32,7 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         return found;
     }
 
-    /** The default of {@link Reward#asking}, which an override may call. */
+    /** Returns the reward with each declared model name mapped through {@code found}. This is the default implementation of {@link Reward#asking}, which an override may call. */
     static Reward withModels(Reward reward, UnaryOperator<String> found) {
         Function<Declared, String> models =
                 declared -> declared.kind() == Resource.Kind.MODEL ? found.apply(declared.value()) : declared.value();
@@ -84,7 +84,7 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         throw RunException.input("Invalid @Resource on %s: the key must be a String or a List<String>", key);
     }
 
-    /** An override of {@code asking} also passes on the models of the rewards that it wraps, which count only once. */
+    /** Replaces the resources of a reward that overrides {@code asking}. The override also reports the models of wrapped rewards, so models that were already replaced are skipped. */
     private Reward asked(Reward reward) {
         Set<String> known = new HashSet<>();
         ResourceWalk noting = new ResourceWalk(key, owners, declared -> {
@@ -113,7 +113,7 @@ record ResourceWalk(String key, List<Map.Entry<String, Object>> owners, Function
         return new ResourceWalk(key.isEmpty() ? name.toString() : key + "." + name, owners, replacement);
     }
 
-    /** Recipes address phases by name, and the items of other lists by index. */
+    /** Returns the walk positioned at a list item. Paths address phases by name, and the items of other lists by index. */
     private ResourceWalk item(List<?> list, int index) {
         return key.equals("phases") && list.get(index) instanceof Record phase
                 ? child(Records.values(phase).getOrDefault("name", index))

@@ -24,7 +24,7 @@ public final class Resources {
             owners = List.copyOf(owners);
         }
 
-        /** Returns the component that declares it. */
+        /** Returns the component that declares this resource. */
         public Object owner() {
             return owners.get(owners.size() - 1).getValue();
         }
@@ -34,10 +34,7 @@ public final class Resources {
             return kind == Resource.Kind.COMMAND && (key.endsWith("[0]") || !key.endsWith("]"));
         }
 
-        /**
-         * Returns whether it names a file or folder of this machine. A command's word must also look like a path:
-         * {@code run} may be a subcommand, and an absolute folder such as {@code /tmp} means each machine's own.
-         */
+        /** Returns whether the value names a file or folder on this machine. A word of a command must also look like a path: {@code run} may be a subcommand. Absolute folders in a command, such as {@code /tmp}, do not count, since each machine has its own. */
         public boolean isLocalFile() {
             File file = new File(value);
             if (kind != Resource.Kind.COMMAND) {
@@ -49,14 +46,14 @@ public final class Resources {
         }
     }
 
-    /** Returns the keys that a class declares, in kebab-case; none unless it is a record. */
+    /** Returns a class's resource keys, in kebab-case, with their kinds; empty unless the class is a record. */
     public static Map<String, Resource.Kind> keys(Class<?> component) {
         Map<String, Resource.Kind> keys = new LinkedHashMap<>();
         ResourceWalk.annotations(component).forEach((key, resource) -> keys.put(key, resource.value()));
         return keys;
     }
 
-    /** Returns what a recipe, or any record, map or list of components, declares, in the order of its keys. */
+    /** Returns the resources declared in a recipe, or in any record, map or list of components, in key order. */
     public static List<Declared> of(Object root) {
         List<Declared> found = new ArrayList<>();
         replace(root, declared -> {

@@ -50,10 +50,10 @@ public interface Reward extends Component {
     Scores score(Group group, StepContext context);
 
     /**
-     * Returns the columns that this reward requires. A dataset row without a value in one of them yields no problem.
+     * Returns the columns that this reward requires. A dataset row without a value in one of them is skipped.
      *
      * @param columns the columns that the recipe passes to rewards, including {@code answer}
-     * @return the required columns, which need not be among those; by default all of those
+     * @return the required columns, which need not be in {@code columns}; by default, {@code columns} itself
      */
     default Set<String> neededColumns(Set<String> columns) {
         return columns;
@@ -67,16 +67,15 @@ public interface Reward extends Component {
     default void validate(Problem problem) {}
 
     /**
-     * Returns this reward with the names of its models replaced, those of the rewards that it wraps too. A record
-     * declares its models with {@link Resource} instead of overriding this.
+     * Returns this reward with its model names replaced, including the model names in wrapped rewards. A record should declare its models with {@link Resource} instead of overriding this method.
      *
-     * @param found returns the folder of a recipe's model by its name, and any other name unchanged
+     * @param found maps the name of a recipe's model to its folder, and returns any other name unchanged
      */
     default Reward asking(UnaryOperator<String> found) {
         return ResourceWalk.withModels(this, found);
     }
 
-    /** True if it may read any column of a dataset, so that rows keep those that the recipe does not name. */
+    /** Returns whether the reward may read any dataset column. If so, rows also keep the columns that the recipe does not name. */
     default boolean takesSourceColumns() {
         return false;
     }

@@ -34,10 +34,7 @@ public interface Sampler extends Component {
         /** Returns the tokens that end a completion. */
         int[] ends();
 
-        /**
-         * Returns the tokens between a completion, without its end token, and the reply to a further message: the end
-         * of the turn and a user turn in a chat, and otherwise the end token and the message.
-         */
+        /** Returns the tokens that append a follow-up message to a completion that lacks its end token. In a chat, they end the assistant turn and add a user turn. In plain text, they are the end token and the message. */
         int[] followUp(Problem problem, String message);
     }
 
@@ -60,13 +57,11 @@ public interface Sampler extends Component {
         }
 
         /**
-         * Scores candidates in one batch, with the {@link Sampler#rewardChannel}. Only for a sampler that
-         * {@link Sampler#usesRewards}.
+         * Scores candidates in one batch, with the {@link Sampler#rewardChannel}. Only for a sampler that {@link Sampler#usesRewards}.
          *
-         * @param request index of their request
+         * @param request index of the candidates' request
          * @param candidates at least one, with distinct sample indices; they need not be finished
-         * @return [candidates], finite: one that {@code failed-rewards} would drop has the lowest score of the others,
-         *     or 0
+         * @return finite scores, [candidates]. A candidate that {@code failed-rewards} would drop gets the lowest score among the others, or 0 if none has a score
          */
         default double[] score(int request, List<Completion> candidates) {
             throw new UnsupportedOperationException("This rollout has no rewards");
@@ -86,9 +81,7 @@ public interface Sampler extends Component {
             throw new UnsupportedOperationException("This rollout has no step");
         }
 
-        /**
-         * Adds to a request's cost, which is logged as {@code cost/NAME} per completion. {@link #score} counts its own.
-         */
+        /** Adds to a request's cost, which is logged as {@code cost/NAME} per completion. Calls to {@link #score} are counted automatically. */
         default void spent(int request, String name, double amount) {}
 
         /**
@@ -136,7 +129,7 @@ public interface Sampler extends Component {
         return 0;
     }
 
-    /** Returns the largest group that it can fill. */
+    /** Returns the largest group size that this sampler supports. */
     default int maxSamples() {
         return Integer.MAX_VALUE;
     }
@@ -146,10 +139,7 @@ public interface Sampler extends Component {
         return false;
     }
 
-    /**
-     * Returns what is wrong with its settings for a media type that it {@link #supports}, as {@code key value (rule)};
-     * empty if nothing is.
-     */
+    /** Validates the sampler's settings for a media type that it {@link #supports}. Returns an error as {@code key value (rule)}, or an empty string if they are valid. */
     default String objection(String mediaType) {
         return "";
     }

@@ -8,10 +8,7 @@ import java.util.stream.Stream;
 import org.waggle.common.data.Problem;
 import org.waggle.common.storage.SerializableStorage;
 
-/**
- * An environment or a reward that reads Spark tables. Before it is used, the driver copies them to Parquet and replaces
- * it with the result of {@link #bind}. A run keeps the copies, so it resumes on the same data.
- */
+/** An environment or a reward that reads Spark tables. The driver first copies the tables to Parquet, and replaces this component with the result of {@link #bind}. A run keeps the copies, so it resumes on the same data. */
 public interface TableReader extends Component {
     /** Returns the catalog names or paths of the tables to copy. */
     List<String> sparkTables();
@@ -20,10 +17,10 @@ public interface TableReader extends Component {
     long maxTableRows();
 
     /**
-     * Returns the component that works on the copies: of the same extension point, but not a {@code TableReader}.
+     * Returns the component that works on the table copies. It must implement the same extension point, but not {@code TableReader}.
      *
-     * @param tables in the order of {@link #sparkTables}, followed by {@link SqliteReader#sqliteFolders}
-     * @param environment for a reward, the recipe's, already bound; otherwise {@link Environment.None}
+     * @param tables the copies in the order of {@link #sparkTables}, followed by {@link SqliteReader#sqliteFolders}
+     * @param environment the recipe's bound environment if this is a reward; otherwise {@link Environment.None}
      */
     Component bind(List<Snapshot> tables, Environment environment);
 
@@ -38,7 +35,7 @@ public interface TableReader extends Component {
             implements Serializable {
         /** The file format of a snapshot. */
         public enum Format {
-            /** The parts of one table. */
+            /** The Parquet files of one table. */
             PARQUET,
             /** One SQLite file. */
             SQLITE,
@@ -58,13 +55,13 @@ public interface TableReader extends Component {
         }
     }
 
-    /** A bound environment whose opening shows each problem's own table schemas. */
+    /** An environment returned by {@code bind} whose first messages show each problem's own table schemas. */
     interface OwnSchemas {
         /** Returns the problem whose schemas are longest, if they can differ. */
         Optional<Problem> withLongestSchemas(Stream<Problem> problems);
     }
 
-    /** A bound reward whose ground truths are queries, which {@code waggle check} compares with Spark. */
+    /** A reward returned by {@code bind} whose ground truths are SQL queries. {@code waggle check} compares their results with Spark's. */
     interface ReferenceQueries {
         /**
          * Runs the problems' queries and returns the lines of a report.
@@ -74,9 +71,9 @@ public interface TableReader extends Component {
         List<String> check(List<Problem> problems, Function<Request, List<List<Object>>> spark);
 
         /**
-         * Runs as many of the problems' queries as the start of a run can wait for.
+         * Runs as many of the problems' reference queries as time allows at the start of a run.
          *
-         * @param required those on which a failed reward would stop the run; they are tried first
+         * @param required the problems on which a failed reward would stop the run; they are tried first
          */
         default Findings tried(List<Problem> required, List<Problem> all) {
             return new Findings(Optional.empty(), List.of());
@@ -85,8 +82,8 @@ public interface TableReader extends Component {
         /**
          * The result of checking the reference queries.
          *
-         * @param failures describes the required ones that fail, if any
-         * @param warnings a sentence for each kind of reference that spoils training
+         * @param failures describes the failing queries of required problems, if any
+         * @param warnings one sentence for each kind of reference query that harms training
          */
         record Findings(Optional<String> failures, List<String> warnings) {}
 

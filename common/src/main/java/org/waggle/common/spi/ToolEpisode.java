@@ -14,7 +14,7 @@ public abstract class ToolEpisode implements Episode {
     private final Chat opening;
     private final List<String> tools;
 
-    /** An episode with the tools that its opening defines. */
+    /** Creates an episode whose tools are defined by the tool schemas in {@code opening}. */
     protected ToolEpisode(Chat opening) {
         this.opening = opening;
         this.tools = Chats.toolNames(opening);

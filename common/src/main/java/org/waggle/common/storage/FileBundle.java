@@ -22,20 +22,19 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Local files of the driver that travel to executors in one archive, which {@link ReceivedFiles} unpacks. All paths are
- * absolute and normalized.
+ * Local files of the driver that are sent to executors in one archive, which {@link ReceivedFiles} unpacks. All paths are absolute and normalized.
  *
- * @param key what executors look it up by
- * @param origin the file or folder that the key stands for
- * @param sources code, whose copy is used unless an executor has the same at the same paths
- * @param files all regular files that are copied, the sources included
+ * @param key the name by which executors look up the bundle
+ * @param origin the file or folder that the key refers to
+ * @param sources source code files; an executor uses the copies unless it has identical files at the same paths
+ * @param files all regular files that are copied, including the sources
  * @param links entries of the driver's working folder that code may open by a relative name
  */
 public record FileBundle(String key, Path origin, List<Path> sources, List<Path> files, List<Path> links) {
-    /** The most bytes of one bundle. */
+    /** Maximum total size of a bundle's files, in bytes. */
     public static final long MAX_BYTES = 64L << 20;
 
-    /** The most files of one bundle. */
+    /** Maximum number of files in a bundle. */
     public static final int MAX_FILES = 1000;
 
     static final String INDEX = "index.json";
@@ -120,7 +119,7 @@ public record FileBundle(String key, Path origin, List<Path> sources, List<Path>
         }
     }
 
-    /** The fixed time gives equal files equal archives. */
+    /** Creates a zip entry with a fixed timestamp, so that identical files give identical archives. */
     private static ZipEntry entry(String name, String comment) {
         ZipEntry entry = new ZipEntry(name);
         entry.setTimeLocal(LocalDateTime.of(2000, 1, 1, 0, 0));

@@ -27,7 +27,7 @@ import org.waggle.common.failure.RunException;
 public final class ReceivedFiles {
     private static final ReceivedFiles PROCESS = new ReceivedFiles(Path.of("").toAbsolutePath());
 
-    /** Spark 4 delivers the files of a DataFrame's tasks into a subfolder that is named after the session. */
+    /** Matches a session's UUID. Spark 4 delivers the files of a DataFrame's tasks into a subfolder with that name. */
     private static final Pattern SESSION = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Path folder;
@@ -39,7 +39,7 @@ public final class ReceivedFiles {
         this.folder = folder;
     }
 
-    /** Returns those of this process; a driver has none. */
+    /** Returns the files delivered to this process; a driver has none. */
     public static ReceivedFiles ofProcess() {
         return PROCESS;
     }
@@ -80,7 +80,7 @@ public final class ReceivedFiles {
         return Stream.ofNullable(parent.listFiles()).flatMap(Stream::of);
     }
 
-    /** Returns where a file of the driver is read here; empty if none was sent, or the path works as it is written. */
+    /** Returns the path at which this process reads a driver's file; empty if no bundle was sent for it, or the path works as written. */
     public synchronized Optional<Path> locate(String path) {
         return copy(path)
                 .filter(copy -> !isOwn(folder.resolve(path).normalize(), copy))
@@ -149,7 +149,7 @@ public final class ReceivedFiles {
         }
     }
 
-    /** The copy of edited code on shared storage still needs the large files beside the original. */
+    /** Adds symbolic links to the unpacked copy for the entries of the folder {@code original} that were not sent. If code on shared storage was edited, its copy runs instead, and still needs the large files next to the original. */
     private static void linkUnsent(File original, Path root) throws IOException {
         for (File entry : entries(original).filter(File::exists).toList()) {
             Path link = root.resolve(FileBundle.FILES + entry);
@@ -159,7 +159,7 @@ public final class ReceivedFiles {
         }
     }
 
-    /** Does what --files would have done, but replaces only links of its own. */
+    /** Links a file into the executor's working folder, where Spark's {@code --files} would put it. An existing entry is replaced only if this object created it. */
     private void link(Path target) throws IOException {
         Path link = folder.resolve(target.getFileName());
         if (Files.exists(target)

@@ -25,9 +25,7 @@ public final class SerializableStorage implements Serializable {
         return new Storage(configuration);
     }
 
-    /**
-     * {@code Configuration.write} runs gzip once for each of a thousand properties, and tasks carry this in every step.
-     */
+    /** Serializes the settings as key-value pairs. Tasks carry them in every step, and {@code Configuration.write} would run gzip once for each of a thousand properties. */
     private void writeObject(ObjectOutputStream out) throws IOException {
         out.defaultWriteObject();
         List<String> pairs = new ArrayList<>();

@@ -69,7 +69,7 @@ final class SwarmJson {
         }
     }
 
-    /** Spark 3.5's Jackson cannot limit names, and a factory caches those it reads: hence a temporary factory. */
+    /** Rejects JSON with an overlong field name, which Spark 3.5's Jackson cannot limit itself. Uses a temporary factory, because a factory caches the names that it reads. */
     private static void requireShortNames(byte[] json) throws IOException {
         JsonFactory factory = JsonFactory.builder()
                 .streamReadConstraints(FOREIGN.getFactory().streamReadConstraints())

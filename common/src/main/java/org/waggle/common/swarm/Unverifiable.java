@@ -2,8 +2,8 @@ package org.waggle.common.swarm;
 
 /** How to handle peers' problems that no local task can verify. */
 public enum Unverifiable {
-    /** Rejects them. */
+    /** Rejects unverifiable problems. */
     REFUSE,
-    /** Accepts them unverified. */
+    /** Accepts problems that cannot be verified. */
     ACCEPT
 }

@@ -26,7 +26,7 @@ public final class Narrowing {
     }
 
     /**
-     * Returns some of a tensor's values in its type, little-endian.
+     * Encodes values in a tensor's data type, little-endian. They may be only part of the tensor.
      *
      * @throws RunException if a finite value would become infinite
      */
@@ -64,7 +64,7 @@ public final class Narrowing {
         };
     }
 
-    /** Float.floatToFloat16 needs Java 20. */
+    /** Returns the bits of the nearest float16. Replaces {@code Float.floatToFloat16}, which needs Java 20. */
     private static short half(float value) {
         if (Float.isNaN(value)) {
             return HALF_NAN;

@@ -96,7 +96,7 @@ public final class SafetensorsFile implements Closeable {
         });
     }
 
-    /** See {@link WeightFiles#region}. */
+    /** Returns a tensor's location for memory mapping; see {@link WeightFiles#region}. */
     Optional<FileRegion> region(Entry entry) {
         long begin = header.dataBegin() + entry.begin();
         Dtype dtype = entry.spec().dtype();

@@ -28,7 +28,7 @@ public final class WeightFiles implements Closeable {
     /** Name of the file with an adapter's weights. */
     public static final String ADAPTER = "adapter_model.safetensors";
 
-    /** A critic's value head. In a subfolder, as vLLM loads every safetensors file beside a model without an index. */
+    /** Path of the file with a critic's value head. It is in a subfolder, because vLLM loads every safetensors file in a model folder that has no index. */
     public static final String CRITIC = "critic/critic.safetensors";
 
     /** The suffix that turns a weight file's name into that of its shard index. */
@@ -123,7 +123,7 @@ public final class WeightFiles implements Closeable {
                 : names().stream().map(this::name).distinct().sorted().toList();
     }
 
-    /** Returns the path, size and modification time of each file, which tell replaced weights apart. */
+    /** Returns the path, size and modification time of each file, for detecting that the weights were replaced. */
     public List<String> versions() {
         return fileNames().stream()
                 .map(this::path)
@@ -131,7 +131,7 @@ public final class WeightFiles implements Closeable {
                 .toList();
     }
 
-    /** Returns where a floating-point tensor is, if its file is local and it is aligned. */
+    /** Returns a floating-point tensor's location for memory mapping; empty unless the file is local and the tensor is aligned. */
     public Optional<FileRegion> region(String tensor) {
         return file(tensor).region(entry(tensor));
     }

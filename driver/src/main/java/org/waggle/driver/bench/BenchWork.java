@@ -28,7 +28,7 @@ public record BenchWork(int groups, int samples, int completionTokens, GradientW
     /** The length of a short question after the chat template is applied. */
     static final int PROMPT_TOKENS = 46;
 
-    /** The work of a recipe's only phase, whose completions all have the full length. */
+    /** Creates the workload for a recipe's only phase, with every completion at the maximum length. */
     public static BenchWork of(Recipe recipe) {
         Reinforcement phase = (Reinforcement) recipe.phases().get(0);
         int samples = phase.allocator().sizeOfEveryGroup().orElseThrow();

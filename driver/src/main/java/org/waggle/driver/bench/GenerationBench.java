@@ -47,7 +47,7 @@ public record GenerationBench(OpenPolicy policy) {
         return new Sampler.Request(new Problem("bench-" + index, "", "", Map.of()), prompt, 0, 1, new Seed(index), 0);
     }
 
-    /** NaN if the operating system does not report it. */
+    /** Returns this process's total CPU time in seconds, or NaN if the operating system does not report it. */
     private static double cpuSeconds() {
         return ProcessHandle.current()
                 .info()

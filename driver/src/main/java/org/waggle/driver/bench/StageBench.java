@@ -62,7 +62,7 @@ public record StageBench(OpenPolicy policy, ComputeSettings settings, int lanes,
         }
     }
 
-    /** Compares training and decoding with an adapter on all matrices against the same without it. */
+    /** Compares training and decoding speed with and without a LoRA adapter on all linear layers. */
     private void adapter(LaneTimer timer, double trainingSpeed, Consumer<BenchRow> rows) {
         Policy base = policy.policy();
         Lora lora = new Lora(RANK, RANK, LoraTargets.of(base.shape()).allLinear());

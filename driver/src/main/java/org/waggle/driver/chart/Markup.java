@@ -23,7 +23,7 @@ public final class Markup {
         }
     }
 
-    /** Control characters and lone surrogates, which models do emit, would make the page invalid. */
+    /** Returns false for control characters and lone surrogates. Models do emit them, and they would make the page invalid. */
     private static boolean isAllowed(int point) {
         return !Character.isISOControl(point) && (point < 0xD800 || point > 0xDFFF);
     }

@@ -39,13 +39,13 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
     private static final int SHORT_CALL_SECONDS = 10;
     private static final long SMALL_MODEL_PARAMETERS = 200_000_000;
 
-    /** Tokens of a turn times parameters: a few seconds of decoding on a CPU. */
+    /** The compute budget of a turn in a short trial, in tokens × model parameters. It limits the turn to a few seconds of decoding on a CPU. */
     private static final long SHORT_TURN_WORK = 15_000_000_000L;
 
     /**
-     * Plays the first phase that samples episodes. Their failure is a hint, since a run may never meet it or drop them.
+     * Plays trial episodes of the first phase that has an environment. A failed episode gives a hint rather than an error, since a real run may never hit that failure, or may drop failed episodes.
      *
-     * @param phases those of the recipe, from {@link DataCheck#read}
+     * @param phases the recipe's phases, from {@link DataCheck#read}
      */
     public void play(Recipe recipe, List<PhaseExamples> phases) {
         if (count.equals(OptionalInt.of(0))) {
@@ -82,7 +82,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
         }
     }
 
-    /** A guard's timeout names the recipe key that usually sets it, which a short trial does not use. */
+    /** Rewrites a timeout message to name the short trial's own limit instead of {@code engine.component-timeout-seconds}, which a short trial does not use. */
     private String namingItsLimit(String line) {
         return count.isPresent()
                 ? line
@@ -150,7 +150,7 @@ public record TrialEpisodes(OptionalInt count, Storage storage, Consumer<String>
                 .toList();
     }
 
-    /** Puts an environment that has time limits of its own under that of its guard. */
+    /** Wraps an environment so that the guard's timeout applies, even if the environment normally enforces its own time limits. */
     private record TimeLimited(Environment environment) implements Environment {
         @Override
         public void prepare() {

@@ -60,7 +60,7 @@ record MethodList(
         return text.toString();
     }
 
-    /** Each name is listed once. One that several papers share belongs to the paper whose main name it is. */
+    /** Returns the listing's entries, one per name. A name that several papers share is attributed to the paper that has it as its main name. */
     private Collection<Entry> entries() {
         Map<String, Paper> owners = new HashMap<>();
         papers.forEach(paper -> owners.putIfAbsent(paper.mainName(), paper));

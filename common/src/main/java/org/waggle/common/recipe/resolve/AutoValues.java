@@ -237,7 +237,7 @@ record AutoValues(YamlNode recipe, RecipeSchema schema, RecordReader records, Re
         return evaluators.get(0) + "/" + first.metrics().first();
     }
 
-    /** Returns whether the recipe left a key to this class. */
+    /** Returns whether the value at a path was resolved from {@code auto}. */
     boolean wasDecided(String path) {
         return node(path)
                 .filter(value -> value.place().equals("auto of " + path))

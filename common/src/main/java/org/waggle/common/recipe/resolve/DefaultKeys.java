@@ -46,10 +46,9 @@ final class DefaultKeys {
     }
 
     /**
-     * Fills in a value of a type, in place if possible.
+     * Fills the defaults of a type into a YAML node, in place if possible.
      *
-     * @throws org.waggle.common.failure.RunException if it has the wrong shape: {@link AutoValues} relies on the tree
-     *     before it is read
+     * @throws org.waggle.common.failure.RunException if the node has the wrong structure; this is checked here because {@link AutoValues} uses the tree before it is parsed into records
      */
     YamlNode filled(Type type, YamlNode node, String path) {
         if (type instanceof ParameterizedType generic) {
@@ -66,7 +65,7 @@ final class DefaultKeys {
         return validated(type, node, path);
     }
 
-    /** A value with nothing to fill in must be readable as it is. */
+    /** Returns a node that needs no defaults, after checking that it parses as the given type. */
     private YamlNode validated(Type type, YamlNode node, String path) {
         new RecordReader(schema).present(type, node, path);
         return node;

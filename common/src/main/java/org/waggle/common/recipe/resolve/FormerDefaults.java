@@ -29,17 +29,17 @@ public final class FormerDefaults {
     }
 
     /**
-     * Returns the given recipe, with the stored value wherever it has today's default and the run has the former one.
+     * Returns {@code given} with former defaults restored. A key takes its stored value if {@code given} has the current default and {@code stored} has the former default.
      *
      * @param storedYaml the text that {@code stored} was read from
-     * @param log receives a line for each such key
+     * @param log receives a line for each restored key
      */
     public static Recipe resuming(Recipe given, Recipe stored, String storedYaml, Consumer<String> log) {
         YamlNode root = RecipeReader.parsed("the stored recipe", storedYaml);
         return (Recipe) new FormerDefaults(log).merge(given, stored, root, "");
     }
 
-    /** Returns whether each key of a record of scalars has its default, today's or the former one. */
+    /** Returns whether every key of a record of scalars has either its current or its former default. */
     public static boolean areAllDefaults(Record settings) {
         return RecipeSchema.keys(settings.getClass()).stream()
                 .allMatch(key -> has(settings, key, key.defaultValue()) || has(settings, key, key.formerDefault()));
@@ -95,7 +95,7 @@ public final class FormerDefaults {
                 .orElse(given);
     }
 
-    /** Returns the default that a stored record may have been resolved with, unless that is today's. */
+    /** Returns the key's former default if the stored YAML, {@code written}, may predate the current default; otherwise empty. */
     private static Optional<YamlNode> defaultWhenStored(RecipeSchema.Key key, YamlNode written) {
         if (YamlPath.child(written, key.name()).isEmpty()) {
             return key.unwritten().isEmpty() ? key.valueIfMissing() : Optional.empty();

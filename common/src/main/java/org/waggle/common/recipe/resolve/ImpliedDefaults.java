@@ -8,10 +8,7 @@ import org.waggle.common.recipe.yaml.ScalarReader;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 
-/**
- * Replaces the defaults of a completed short recipe that another key makes pointless. Values that the user gave stay.
- * It runs after {@link RawRecipe} is taken, so an earlier release's command still resumes its run.
- */
+/** Adjusts filled-in defaults that depend on other keys: for example, {@code passes} overrides the default {@code steps}. Values that the user set are kept. This runs after the {@link RawRecipe} is captured, so a command that started a run in an earlier release still resumes it. */
 record ImpliedDefaults(YamlNode root, SettingOverrides settings) {
     void apply() {
         boolean needsMetric = text(root, "checkpoints.result").equals("best");

@@ -18,9 +18,9 @@ final class RecipeParts {
     }
 
     /**
-     * Removes the keys that a smaller record lacks, at every level.
+     * Removes from a node, at every level, the keys that the record {@code part} does not have.
      *
-     * @throws org.waggle.common.failure.RunException for a key that the whole record lacks too
+     * @throws org.waggle.common.failure.RunException if a key is also unknown to the record {@code whole}
      */
     static void retain(Class<?> part, Class<?> whole, YamlNode node, String path) {
         if (part == whole || !(node instanceof YamlNode.Mapping mapping)) {

@@ -304,7 +304,7 @@ public final class RecipeReader {
         return kind.cast(records.read(kind, complete(kind, root), ""));
     }
 
-    /** As {@link #part}; the text may also be a single environment. */
+    /** Reads a recipe's environment and episode keys, like {@link #part}. The text may also be just an environment component. */
     public EnvironmentRecipe environment(String source, String yamlText, List<String> overrides) {
         YamlNode root = parsed(source, yamlText);
         YamlNode recipe = RecipeParts.isRecipe(root) ? root : ShortForms.map("environment", root);

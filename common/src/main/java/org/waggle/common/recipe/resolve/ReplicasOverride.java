@@ -15,7 +15,7 @@ public final class ReplicasOverride {
         return override.startsWith(PREFIX);
     }
 
-    /** Returns the override that gives a stored recipe the value of the user's; none if that omits the key. */
+    /** Returns an override that copies {@code state-replicas} from the user's recipe to a stored recipe; empty if the user's recipe omits the key. */
     public static List<String> of(RawRecipe given) {
         return YamlPath.child(RecipeReader.parsed("recipe", given.text()), "engine")
                 .flatMap(engine -> YamlPath.child(engine, StateReplicas.KEY))

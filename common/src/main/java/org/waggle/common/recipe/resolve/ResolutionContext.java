@@ -57,7 +57,7 @@ public interface ResolutionContext {
         return model;
     }
 
-    /** Returns a view that reads datasets for the given models, since their media type determines how data are read. */
+    /** Returns a context that reads datasets as the given models need them, which depends on the models' media type. */
     default ResolutionContext forModels(List<String> folders) {
         return this;
     }

@@ -22,7 +22,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
     /** The seed, which every command that reads a recipe has a flag for. */
     public static final Setting SEED = run("seed", long.class, "seed", "Random seed.");
 
-    /** The completion length, which evaluators follow too. */
+    /** The maximum completion length, in both training and evaluation. */
     public static final Setting MAX_TOKENS = phase(
             "max-completion-length max-tokens",
             int.class,
@@ -222,7 +222,7 @@ public record Setting(List<String> names, Class<?> type, Scope scope, List<Strin
         return "%s %s%s=%s".formatted(flag, SettingOverrides.MARK, names.get(0), yaml);
     }
 
-    /** Returns the paths that it sets in a phase. A plugin's phase may have a key of the same name, which wins. */
+    /** Returns the key paths that this setting changes in a phase. If the phase, such as a plugin's, has a key named like the setting, that key is used instead of {@code keys}. */
     public List<String> paths(PhaseKeys phase) {
         List<String> own = names.stream().filter(phase::has).toList();
         Stream<String> wanted = scope == Scope.PHASE ? keys.stream() : Stream.empty();

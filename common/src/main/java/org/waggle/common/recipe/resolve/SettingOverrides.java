@@ -8,12 +8,9 @@ import org.waggle.common.recipe.yaml.RecipeSchema;
 import org.waggle.common.recipe.yaml.YamlNode;
 import org.waggle.common.recipe.yaml.YamlPath;
 
-/**
- * Applies the overrides that name a {@link Setting}. They come after all others, which decide what phases and
- * components there are, but leave a value from {@code --set} in place, as that is more specific.
- */
+/** Applies the overrides that name a {@link Setting}. They are applied last, because the other overrides decide which phases and components exist. They never replace a value from {@code --set}, which is more specific. */
 final class SettingOverrides {
-    /** Distinguishes a setting's name from a path. */
+    /** The prefix that marks an override's target as a setting's name rather than a recipe path. */
     static final String MARK = "@";
 
     private static final String PHASES = "phases";
@@ -24,7 +21,7 @@ final class SettingOverrides {
         this.options = overrides.stream().map(SetOption::parse).toList();
     }
 
-    /** Returns the overrides that name a path. */
+    /** Returns the overrides that name a recipe path rather than a setting. */
     List<SetOption> others() {
         return options.stream()
                 .filter(option -> Setting.ALL.stream().noneMatch(setting -> names(option, setting)))
@@ -40,9 +37,9 @@ final class SettingOverrides {
     }
 
     /**
-     * Writes the settings into a short recipe.
+     * Writes the settings into an unresolved recipe.
      *
-     * @throws RunException if one would have no effect
+     * @throws RunException if a setting would have no effect
      */
     void applyTo(YamlNode root, RecipeSchema schema) {
         chooseEpochs(root, schema);
@@ -53,7 +50,7 @@ final class SettingOverrides {
         }
     }
 
-    /** Epochs replace the recipe's steps. As in transformers, -1 steps alone mean three epochs. */
+    /** Makes the epochs setting override the recipe's steps. As in transformers, setting steps to -1 without epochs means three epochs. */
     private void chooseEpochs(YamlNode root, RecipeSchema schema) {
         of(Setting.EPOCHS)
                 .ifPresent(epochs -> apply(Setting.STEPS, SettingValues.word("-1", epochs.value()), root, schema));

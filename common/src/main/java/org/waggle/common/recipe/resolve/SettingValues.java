@@ -30,7 +30,7 @@ final class SettingValues {
 
     private SettingValues() {}
 
-    /** Returns the value for the setting's keys; empty if it leaves them as they are. */
+    /** Converts a setting's value to the value of its recipe keys; empty if those keys should stay unchanged. */
     static Optional<YamlNode> of(Setting setting, YamlNode value) {
         boolean isStrategy = setting.equals(Setting.EVAL_STRATEGY) || setting.equals(Setting.SAVE_STRATEGY);
         return isStrategy && is(value, "steps")
@@ -74,7 +74,7 @@ final class SettingValues {
         return new YamlNode.Items(trackers, value.place());
     }
 
-    /** Accepts true, false, a rank, or the adapter's keys. */
+    /** Converts the LoRA setting to an adapter component. The value may be true, false, a rank, or a map of adapter keys. */
     private static YamlNode adapter(YamlNode value) {
         YamlNode.Mapping adapter = ShortForms.map("type", word(is(value, "false") ? "none" : "lora", value));
         if (value instanceof YamlNode.Mapping keys) {

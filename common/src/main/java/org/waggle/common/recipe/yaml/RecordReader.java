@@ -80,7 +80,7 @@ public final class RecordReader {
         return map;
     }
 
-    /** Validates a key of a map of names. */
+    /** Validates the characters of a user-chosen name that is a map key. */
     public static void requireName(String name, YamlNode value, String path) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
             throw failure("Invalid name: %s (must be letters, digits, '_', '-')".formatted(name), value, path);
@@ -210,7 +210,7 @@ public final class RecordReader {
         return failure("Invalid %s: %s (%s)".formatted(lastKey(path), shown, rule), node, path);
     }
 
-    /** {@code Missing value: path, place (meaning)}. */
+    /** Builds the error {@code Missing value: path, location (meaning)}. */
     public static RunException missing(String path, YamlNode near, String meaning) {
         String what = "Missing value: %s, %s".formatted(path, near.place());
         return new RunException(FailureKind.INPUT, meaning.isEmpty() ? what : "%s (%s)".formatted(what, meaning));
