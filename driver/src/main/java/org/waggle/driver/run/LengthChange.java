@@ -15,7 +15,7 @@ import org.waggle.common.spi.ComponentRegistry;
 import org.waggle.common.storage.Storage;
 import org.waggle.driver.plan.Lengths;
 
-/** Gives the last phase of a stored run another length. The caller holds the run's lease. */
+/** Changes the length of a stored run's last phase. The caller must hold the run's lease. */
 public record LengthChange(Storage storage, RunFolder folder, ComponentRegistry components) {
     /**
      * Stores the phases of a resumed recipe if they differ, so that later resumes keep the new length.

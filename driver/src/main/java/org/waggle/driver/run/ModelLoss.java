@@ -30,14 +30,14 @@ import org.waggle.executor.policy.InitialWeights;
 import org.waggle.executor.policy.Modality;
 
 /**
- * The validation loss of a model outside training.
+ * Describes how to compute a model's validation loss outside training.
  *
- * @param phase names the phase whose objective and task are used
- * @param reference the reference policy that a checkpoint holds; without one, the recipe's initial model
- * @param data where a run keeps the snapshot of the phase's own task
+ * @param phase name of the phase whose objective and task are used
+ * @param reference folder of the reference policy in a checkpoint; empty to use the recipe's initial model
+ * @param data folder of the run's snapshot of the phase's own dataset; empty to read the data again
  */
 public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> data) {
-    /** Returns the loss of the last phase that has one and can be computed from the model's heads. */
+    /** Returns the validation loss of the last phase whose loss can be computed with the model's heads, if any. */
     public static Optional<ModelLoss> of(Recipe recipe, Model model) {
         Modality heads = model.spec().modality();
         return validated(recipe)
@@ -49,7 +49,7 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
     }
 
     /**
-     * Returns the loss of the phase that saved a checkpoint, if it has one.
+     * Returns the validation loss of the phase that saved a checkpoint; empty if that phase has no such loss.
      *
      * @param model a model's folder in a checkpoint of the run
      */
@@ -67,13 +67,13 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
                 .map(loss -> loss.withReferenceOf(storage, model));
     }
 
-    /** Returns this loss against the reference policy that a checkpoint keeps beside a model's folder, if any. */
+    /** Returns a copy that uses the reference policy stored beside a model's folder in a checkpoint, if any. */
     public ModelLoss withReferenceOf(Storage storage, Path model) {
         return new ModelLoss(
                 phase, Optional.of(CheckpointStage.referenceOf(model)).filter(storage::exists), data);
     }
 
-    /** Returns this loss on rows that are read anew, for a recipe that names other data than the run did. */
+    /** Returns a copy that ignores the run's data snapshot, for a recipe whose data differ from the run's. */
     public ModelLoss withoutSnapshot() {
         return new ModelLoss(phase, reference, Optional.empty());
     }
@@ -83,7 +83,7 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
                 .filter(phase -> !phase.validationMetrics(recipe).isEmpty());
     }
 
-    /** Returns what the end of the phase would log; empty if no row is held out. */
+    /** Returns the validation metrics that would be logged at the end of the phase; empty if no row is held out. */
     SortedMap<String, Measurement> measure(
             Session session, Policies policies, Supplier<List<Model>> initial, Path scratch) {
         RunContext context = session.context();
@@ -117,7 +117,7 @@ public record ModelLoss(String phase, Optional<Path> reference, Optional<Path> d
                         .orElseGet(initial));
     }
 
-    /** A saved reference has only the trained weights, so an adapter's keeps the policy's base. */
+    /** Loads a saved reference policy. Only trained weights are saved, so with LoRA it uses the policy's base model. */
     private static Model saved(Model policy, Storage storage, Path folder) {
         InitialWeights weights =
                 StoredWeights.of(new SerializableStorage(storage.configuration()), folder, policy.spec());

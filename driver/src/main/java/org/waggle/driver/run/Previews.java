@@ -27,10 +27,10 @@ import org.waggle.driver.stage.RunContext;
 import org.waggle.driver.state.Policies;
 
 /**
- * Stores the previews of the model that a run trains last: before its first phase, after it, and at the end.
+ * Stores previews (sample completions for the report) of the model that a run trains last. They are taken before and after the model's first phase, and after its last phase.
  *
  * @param recipe the whole recipe
- * @param context the part that is running
+ * @param context the context of the run part that is being trained
  */
 record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder folder) {
     /** Takes the first preview if this step is the model's first. */
@@ -82,7 +82,7 @@ record Previews(Recipe recipe, RunContext context, Storage storage, RunFolder fo
                 completion.output().map(Attachment::uri).orElse(""));
     }
 
-    /** Returns the previews up to a step. An arm may have inherited those of another model, which are skipped. */
+    /** Returns the previews up to a step. Skips previews of another model, which a comparison arm may have inherited. */
     static List<Preview> read(Storage storage, RunFolder folder, int lastStep) {
         List<Preview> all = storage.list(folder.previews()).stream()
                 .map(FileStatus::getPath)

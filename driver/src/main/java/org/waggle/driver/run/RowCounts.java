@@ -25,17 +25,17 @@ import org.waggle.executor.task.DerivedTask;
 import org.waggle.executor.task.Query;
 import org.waggle.executor.task.RowTask;
 
-/** Counts the usable rows of the phases that count their passes, before the first step. */
+/** Counts, before the first step, the usable rows of each phase whose schedule depends on passes over its data. */
 public final class RowCounts {
-    /** A generated task can have billions of problems. */
+    /** Maximum steps of a phase whose length is given in passes; a longer phase is rejected. One pass over a generated task can have billions of problems. */
     private static final long MAX_STEPS = 10_000_000;
 
     private RowCounts() {}
 
     /**
-     * Returns a run's lengths with the rows that they lack. Reads the data into the run folder if necessary.
+     * Returns {@code known} with the missing row counts added. Snapshots the data into the run folder if necessary.
      *
-     * @throws RunException if a phase cannot make the passes that it asks for
+     * @throws RunException if a phase cannot make its configured passes over its data
      */
     static Lengths of(JavaSparkContext spark, Recipe recipe, RunFolder folder, Lengths known) {
         Lengths lengths = known;

@@ -29,7 +29,7 @@ record RunEvaluation(RunContext context, RunFolder folder, EvaluationStage evalu
                 new Previews(run, session.context(), session.storage(), folder));
     }
 
-    /** Records the policy as it is before the loop's first step. */
+    /** Checks the inference servers before the loop's first step, and takes the initial preview if it is due. */
     void start(Step first, Policies policies) {
         evaluators.checkServers(policies);
         previews.before(first, policies);

@@ -110,7 +110,7 @@ final class RunJournal implements Journal {
     /** A finished step that has no checkpoint. */
     private record Unsaved(Step step, Policies policies, ComponentStates states, OptionalInt best) {}
 
-    /** Saves the last finished step if it has no checkpoint yet. Its state must still be intact. */
+    /** Saves the last finished step if it has no checkpoint yet. That step's training state must still be intact. */
     void save() {
         save(UnaryOperator.identity());
     }
@@ -136,7 +136,7 @@ final class RunJournal implements Journal {
         return List.copyOf(lines);
     }
 
-    /** Records the policy as it is before the loop's first step. */
+    /** Checks the inference servers before the loop's first step, and takes the initial preview if it is due. */
     void start(Step first, Policies policies) {
         evaluation.start(first, policies);
     }
@@ -259,7 +259,7 @@ final class RunJournal implements Journal {
             return new MetricsLine(step.number(), step.phase().name(), node(), policies.version(), numbers, List.of());
         }
 
-        /** The step's checkpoint records that it was the last of its phase, so the decision survives a kill. */
+        /** Ends the phase early at this step. The step's checkpoint records the decision, so it survives a killed driver. */
         private void endPhase() {
             lengths = lengths.stoppedAt(step);
             evaluation.previews().after(new Schedule(run, lengths).at(step.number()), policies);

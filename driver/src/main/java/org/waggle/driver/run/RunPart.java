@@ -91,7 +91,7 @@ record RunPart(Recipe recipe, int from, int to, Map<String, String> folders) {
         return withJudges(other, folders, true);
     }
 
-    /** Like {@code judged}, but omits rewards whose model is not trained yet, and their evaluators. */
+    /** Like {@link #withRewardModels}, but omits rewards whose model is not trained yet, and their evaluators. */
     Recipe measured(Recipe other) {
         return withJudges(other, folders, false);
     }

@@ -14,10 +14,10 @@ import org.waggle.driver.progress.RunConsole;
 import org.waggle.driver.state.StateStorage;
 
 /**
- * Where a run keeps what, as decided each time that it starts or resumes.
+ * The placement of a run's weights and training state in GPU or host memory, decided at each start or resume.
  *
- * @param recipe with {@code engine.offload} resolved
- * @param placed empty if its models could not be read
+ * @param recipe the recipe with {@code engine.offload} resolved
+ * @param placed the placement; empty if the run's models could not be read
  */
 record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
     /**
@@ -41,7 +41,7 @@ record RunPlacement(Recipe recipe, Optional<PlacedRun> placed) {
         return new RunPlacement(placed.recipe(), Optional.of(placed));
     }
 
-    /** Returns the holder of one session's training state. */
+    /** Returns the strategy for storing one session's training state. */
     StateStorage holding(JavaSparkContext spark) {
         return placed.map(run -> run.holding(spark))
                 .orElseGet(() -> StateStorage.inMemory(spark, recipe.engine().gradientTransport()));

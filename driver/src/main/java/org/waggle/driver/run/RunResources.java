@@ -18,9 +18,10 @@ import org.waggle.executor.vllm.Publications;
 /** Prepares the executors for a run: its folders, and the files and models that its recipe declares. */
 record RunResources(JavaSparkContext spark, RunFolder folder) {
     /**
-     * Returns the recipe as executors run the steps after a number of finished ones.
+     * Makes the files and models of the remaining steps available to the executors, and returns the recipe with its paths resolved for them.
      *
-     * @throws org.waggle.common.failure.RunException if one of them cannot read something that those steps need
+     * @param finished number of completed steps
+     * @throws org.waggle.common.failure.RunException if an executor cannot read something that the remaining steps need
      */
     Recipe prepare(Recipe stored, Lengths lengths, int finished) {
         Storage storage = new Storage(spark.hadoopConfiguration());

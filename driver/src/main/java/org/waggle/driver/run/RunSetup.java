@@ -94,7 +94,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         }
     }
 
-    /** The first phase needs no such check, since it reads its data before step 1. */
+    /** Checks later phases' data early, by reading it into a temporary folder. Skips the first phase, which reads its data before step 1 anyway. */
     private void checkLaterData(Storage storage) {
         for (Recipe part : recipe.parts()) {
             ModelSpec model = Models.ofNodes(part, storage).get(0).spec();
@@ -114,7 +114,7 @@ record RunSetup(JavaSparkContext spark, Recipe recipe, String yaml) {
         }
     }
 
-    /** The run prints the hints when it starts. */
+    /** Checks the recipe's environment on an executor. Discards the hints, which the run prints when it starts. */
     private void checkEnvironment(Storage storage, Recipe opened) {
         opened.parts().stream().filter(EnvironmentCheck::appliesTo).findFirst().ifPresent(part -> {
             try (RunCode code = new RunCode(spark, recipe, StoredCode.originals(recipe))) {

@@ -103,15 +103,12 @@ record Session(
         return new Phases(context, tasks, initial, update, store, exchange, states);
     }
 
-    /** Returns this session with the recipe's inference servers, if it has any; they are closed with it. */
+    /** Returns this session with the recipe's inference servers, if any. They are closed with the returned session. */
     Session withServers(RunFolder run) {
         return withServers(run, run.root().toString());
     }
 
-    /**
-     * As {@link #withServers(RunFolder)}, outside training: only an offloaded base needs them then. The adapters of a
-     * run that is still training stay loaded.
-     */
+    /** Like {@link #withServers(RunFolder)}, for evaluation outside training, which needs the servers only if the base of a LoRA policy is offloaded. The adapters of a run that is still training stay loaded on the servers. */
     Session forEvaluation(RunFolder run) {
         boolean isOffloaded = context.engine().offload() == Offload.BASE
                 && models.get(0).spec().adapter() instanceof Lora;

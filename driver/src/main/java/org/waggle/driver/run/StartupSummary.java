@@ -72,7 +72,7 @@ record StartupSummary(JavaSparkContext spark, Recipe recipe, RunFolder folder, S
         }
     }
 
-    /** One example for each type of phase. Phases with a task of their own show theirs when they read it. */
+    /** Prints one training example for each type of phase. A phase with its own task prints its example later, when it reads that task. */
     private void showExamples(Session session, int finished) {
         Recipe opened = session.context().recipe();
         ModelSpec model = session.models().get(0).spec();

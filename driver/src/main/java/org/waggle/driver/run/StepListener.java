@@ -9,10 +9,10 @@ public interface StepListener {
     /** Leaves every decision to the recipe. */
     StepListener NONE = paused -> {};
 
-    /** Training starts after this many finished steps. Called again for each further model, and after a rollback. */
+    /** Called when training starts, with {@code finished} steps already done. Called again for each further model, and after a rollback. */
     default void start(Schedule schedule, int finished) {}
 
-    /** A step has made its updates. Afterwards, the run evaluates and saves whatever is still due. */
+    /** Called after a step has made its updates. The run then does any evaluation or checkpoint that is still due. */
     void after(Paused paused);
 
     /** A run between two steps; valid only during {@link #after}. */
@@ -20,10 +20,10 @@ public interface StepListener {
         /** Returns the step that has just trained. */
         Step step();
 
-        /** Returns its metrics so far, named as in {@code metrics.jsonl}. */
+        /** Returns the step's metrics so far, named as in {@code metrics.jsonl}. */
         Map<String, Double> numbers();
 
-        /** Adds the evaluation to the metrics, once. After {@link #save}, it is too late for {@code metrics.jsonl}. */
+        /** Evaluates the policy, at most once per step, and adds the results to the metrics. If called after {@link #save}, the results are not written to {@code metrics.jsonl}. */
         void evaluate();
 
         /** Writes the step's metrics and checkpoint, once. */

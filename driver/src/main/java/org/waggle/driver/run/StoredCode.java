@@ -16,9 +16,9 @@ import org.waggle.executor.python.PythonCode;
 /** The Python code in a run's folder. Like the data, it is copied once, and the run never reads the original again. */
 public record StoredCode(Storage storage, RunFolder folder) {
     /**
-     * Reads a recipe's code from the original files, by their names in the recipe.
+     * Reads a recipe's code from the original files, keyed by the file names in the recipe.
      *
-     * @throws org.waggle.common.failure.RunException if one cannot be read
+     * @throws org.waggle.common.failure.RunException if a file cannot be read
      */
     public static Map<String, PythonCode> originals(Record recipe) {
         return files(recipe).collect(Collectors.toMap(file -> file, PythonCode::read));
@@ -67,7 +67,7 @@ public record StoredCode(Storage storage, RunFolder folder) {
                 .distinct();
     }
 
-    /** The hash separates files of the same name in different folders. */
+    /** Returns the path of a file's stored copy. A hash in the name distinguishes same-named files in different folders. */
     private Path path(String file) {
         String stem = file.substring(file.lastIndexOf('/') + 1).replaceFirst("(?s)\\W.*", "");
         return new Path(

@@ -3,7 +3,7 @@ package org.waggle.driver.spark;
 import org.apache.spark.SerializableWritable;
 import org.apache.spark.broadcast.Broadcast;
 
-/** The value of a broadcast {@link Envelope}. */
+/** A broadcast that sends its value in an {@link Envelope}, and unwraps it on access. */
 final class EnvelopeBroadcast<T> extends Broadcast<T> {
     private final Broadcast<SerializableWritable<Envelope<T>>> sent;
 
@@ -12,7 +12,7 @@ final class EnvelopeBroadcast<T> extends Broadcast<T> {
         this.sent = sent;
     }
 
-    /** Under Waggle's name, Spark's routine messages would reach the terminal. */
+    /** Returns Spark's logger name. Under Waggle's logger, Spark's routine messages would reach the terminal. */
     @Override
     public String logName() {
         return Broadcast.class.getName();

@@ -91,7 +91,7 @@ public final class EveryExecutor {
         return List.copyOf(answers.values());
     }
 
-    /** Each executor gets a job of its own, because among several tasks Spark would give the slowest to another. */
+    /** Runs the function on the given executors, in one job each. Within a single job, Spark would move the slowest task to another executor. */
     private static <R> List<Answer<R>> runOnEach(
             JavaSparkContext spark, Question<R> question, List<BlockManagerId> executors) {
         return Transfers.collectEach(executors.stream()
@@ -99,7 +99,7 @@ public final class EveryExecutor {
                 .toList());
     }
 
-    /** The RDD is empty if its task runs elsewhere. */
+    /** Returns an RDD with the function's result on one executor. It is empty if Spark runs its task elsewhere. */
     private static <R> JavaRDD<Answer<R>> answerOf(
             JavaSparkContext spark, Question<R> question, String executor, String host) {
         List<String> location = List.of("executor_%s_%s".formatted(host, executor));

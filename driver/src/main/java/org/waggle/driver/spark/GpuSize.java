@@ -10,17 +10,17 @@ import org.waggle.executor.natives.CudaDriver;
 
 /** The GPU memory that a run is planned for, in bytes; 0 stands for no GPU. */
 public final class GpuSize {
-    /** The setting that states it, for a driver that cannot see the GPU or a run that may use only part of it. */
+    /** The Spark setting for the GPU memory, for a driver that cannot see the GPU or a run that may use only part of the GPU. */
     public static final String SETTING = "spark.waggle.gpuMemory";
 
-    /** The memory in bytes that an 80 GB A100 or H100 reports. */
+    /** The bytes assumed for a cluster's GPUs if the setting is absent: the memory that an 80 GB A100 or H100 reports. */
     private static final long ASSUMED = 79L << 30;
 
     private static final Pattern SIZE = Pattern.compile("(?i)[1-9]\\d{0,6}[mg]b?");
 
     private GpuSize() {}
 
-    /** Returns the size by the settings alone, without asking an executor. */
+    /** Returns the GPU memory according to the settings or, in local mode, this machine's GPU. Queries no executor. */
     public static long fromSettings(SparkConf conf) {
         String requested = conf.get(TaskGpus.GPU_SETTING, "");
         if (requested.equals(Libtorch.NO_GPU)) {
@@ -37,12 +37,12 @@ public final class GpuSize {
         return !SparkSessions.isOneProcess(conf) && stated(conf).isEmpty() && fromSettings(conf) > 0;
     }
 
-    /** Returns how much of a GPU of so many bytes the run may use. */
+    /** Returns the memory that the run may use: the GPU's {@code bytes}, capped by {@link #SETTING}. */
     public static long allowed(SparkConf conf, long bytes) {
         return Math.min(bytes, stated(conf).orElse(bytes));
     }
 
-    /** Returns the size of a GPU of this machine. */
+    /** Returns the memory of the local GPU with the given index, or 0 if the index is empty. */
     public static long of(OptionalInt gpu) {
         return gpu.isPresent() ? CudaDriver.gpus().get(gpu.getAsInt()).bytes() : 0;
     }

@@ -22,11 +22,11 @@ import org.waggle.driver.state.ShardCodec;
 import org.waggle.driver.state.StateShard;
 import org.waggle.driver.state.WeightShard;
 
-/** Fast Kryo encodings of shards and Arrow batches. In a session without them, {@link Transfers} uses Java's. */
+/** Fast Kryo encodings of shards and Arrow batches. In a session without them, {@link Transfers} uses Java serialization. */
 public final class KryoTypes implements KryoRegistrator {
     private static final String REGISTRATORS = "spark.kryo.registrator";
 
-    /** Appends this registrator to those of a session that has not started. */
+    /** Adds this class to the Kryo registrators in the configuration of a session that has not started. */
     static void addTo(SparkConf conf) {
         conf.set(
                 REGISTRATORS,
@@ -67,7 +67,7 @@ public final class KryoTypes implements KryoRegistrator {
         registerSparkTypes(kryo);
     }
 
-    /** Spark's own types that it omits, for clusters that set {@code spark.kryo.registrationRequired}. */
+    /** Registers the Spark types that Spark itself omits, for clusters that set {@code spark.kryo.registrationRequired}. */
     private static void registerSparkTypes(Kryo kryo) {
         // The schema that Spark reads from a Parquet footer, with any column types.
         kryo.register(StructType.class, new JavaSerializer());

@@ -7,11 +7,11 @@ import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.failure.RunException;
 
-/** Runs a check in one task, for code that needs what only executors may have, such as an environment's packages. */
+/** Runs a check in one Spark task. Some checks need software that only executors may have, such as an environment's packages. */
 public final class OnExecutor {
     private OnExecutor() {}
 
-    /** Returns lines for the user. */
+    /** A check that returns lines of text for the user. */
     @FunctionalInterface
     public interface Lines extends Serializable {
         /** Runs the check. */
@@ -21,9 +21,9 @@ public final class OnExecutor {
     private record Result(List<String> lines, @Nullable RunException failure) implements Serializable {}
 
     /**
-     * Returns the lines of a check.
+     * Runs a check on an executor and returns its output lines.
      *
-     * @throws RunException as the check does, without retrying it
+     * @throws RunException if the check throws one; the check is not retried
      */
     public static List<String> run(JavaSparkContext spark, Lines check) {
         // A tokenizer is too large for a task's closure.

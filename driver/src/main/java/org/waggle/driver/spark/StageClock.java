@@ -25,7 +25,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
     private long resultBytes;
 
     private record Span(String name, long from, long to) {
-        /** Returns 0 for a stage outside any step. */
+        /** Returns the training step in the stage's name, or 0 for a stage outside any step. */
         int step() {
             Matcher step = STEP.matcher(name);
             return step.lookingAt() ? Integer.parseInt(step.group(1)) : 0;
@@ -74,10 +74,7 @@ public final class StageClock extends SparkListener implements AutoCloseable {
      */
     public record Reading(long resultBytes, SortedMap<String, Double> secondsByStage, double busySeconds) {}
 
-    /**
-     * Waits for Spark's events, reads the clock and resets it. A stage of a later step counts as busy time now, and
-     * under its name when that step is read.
-     */
+    /** Waits for Spark's events, then returns and resets the measurements. A stage that ran ahead for a later step counts toward this reading's busy time, but toward the later step's seconds by stage. */
     public Reading read(int step) {
         drain();
         synchronized (this) {

@@ -25,14 +25,14 @@ public final class TaskGpus {
 
     private TaskGpus() {}
 
-    /** Returns the most tasks that use one GPU at once. */
+    /** Returns the maximum number of tasks that use one GPU at once. */
     public static int tasksPerGpu(SparkConf conf) {
         return SparkSessions.isOneProcess(conf)
                 ? Integer.MAX_VALUE
                 : Math.max(1, (int) (1 / conf.getDouble(TASK_AMOUNT, 1)));
     }
 
-    /** Returns work that sees these GPUs as its task's, on any thread. */
+    /** Wraps {@code work} so that {@link #addresses} returns the given GPUs even on a thread that has no Spark task. */
     static <R> Callable<R> with(List<String> addresses, Callable<R> work) {
         return () -> {
             List<String> before = INHERITED.get();

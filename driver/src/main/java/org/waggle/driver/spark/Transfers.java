@@ -26,7 +26,7 @@ import scala.collection.Iterator;
 public final class Transfers {
     private Transfers() {}
 
-    /** A shuffle that returns the values, whatever their type. */
+    /** Shuffles key-value pairs and returns only the values. Works for any value type. */
     interface Shuffle {
         <V> JavaRDD<V> apply(JavaPairRDD<Integer, V> pairs);
     }
@@ -90,7 +90,7 @@ public final class Transfers {
         });
     }
 
-    /** Shuffles shards or Arrow batches. A serializer for the shuffle alone would not do: spills use the session's. */
+    /** Shuffles shards or Arrow batches, in envelopes if necessary. Setting a serializer for the shuffle alone would not work, because spills use the session's serializer. */
     static <T> JavaRDD<T> shuffle(JavaPairRDD<Integer, T> pairs, Shuffle shuffle) {
         return KryoTypes.areMissingFrom(pairs.context().getConf())
                 ? shuffle.apply(pairs.mapValues(Envelope::wrap)).map(Envelope::unwrap)

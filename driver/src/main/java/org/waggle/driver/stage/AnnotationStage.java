@@ -16,16 +16,16 @@ import org.waggle.driver.state.Policies;
 import org.waggle.driver.state.WeightShard;
 import org.waggle.executor.policy.OpenPolicy;
 
-/** Adds what needs the trainer's weights, such as entropies and critic values, to groups that are already scored. */
+/** Annotates already scored groups with values that need the trainer's weights, such as entropies and critic values. */
 public final class AnnotationStage {
     private final RunContext context;
 
-    /** The stage of a run with one node. */
+    /** Creates the stage for a run with one node. */
     public AnnotationStage(RunContext context) {
         this.context = context;
     }
 
-    /** Returns the annotated groups, which close the given ones. Runs no job without notes. */
+    /** Returns the annotated groups. Closing the result also closes {@code scored}. Runs no job for {@code NO_NOTES}. */
     public Scored run(Scored scored, Policies policies, RolloutStage.Notes notes) {
         if (RolloutStage.NO_NOTES.equals(notes)) {
             return scored;
@@ -33,7 +33,7 @@ public final class AnnotationStage {
         return run(scored, List.of(policies.weights()), new LaneWork(PolicyGather.of(context, policies), notes));
     }
 
-    /** As {@link #run}, with the reference policy. Without weights of its own, that is the adapter's base model. */
+    /** Like {@link #run}, but annotates with the reference policy, or with the adapter's base model if there are no reference weights. */
     public Scored withReference(Scored scored, Policies policies, RolloutStage.Notes notes) {
         return run(
                 scored,

@@ -10,7 +10,7 @@ final class BatchMeans implements Serializable {
 
     private final SortedMap<String, Sums> sums = new TreeMap<>();
 
-    /** Sums over batches of 1, w, w x and w x². */
+    /** The number of batches and their sums of w, w x and w x², where w is a batch's weight and x is its value. */
     private record Sums(long batches, double weight, double values, double squares) implements Serializable {
         Sums plus(Sums other) {
             return new Sums(

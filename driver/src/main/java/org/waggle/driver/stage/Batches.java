@@ -12,7 +12,7 @@ import scala.Tuple2;
 
 /** Groups a task's rows into Arrow batches by destination partition (bucket). */
 public final class Batches {
-    /** A batch is one array, so attachments are spread over several. */
+    /** The attachment bytes beyond which a new batch is started, because each batch must fit in one array. */
     private static final long ATTACHED_BYTES = 64L << 20;
 
     private Batches() {}

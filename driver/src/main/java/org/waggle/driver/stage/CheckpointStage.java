@@ -83,7 +83,7 @@ public final class CheckpointStage {
                         weights.get(layout.node(shard)).read(layout.from(shard), layout.length(shard)))));
     }
 
-    /** Returns where a checkpoint keeps the reference policy of the model in one of its folders. */
+    /** Returns the folder of a model's reference policy, given the model's folder in a checkpoint. */
     public static Path referenceOf(Path model) {
         return model.suffix(REFERENCE);
     }

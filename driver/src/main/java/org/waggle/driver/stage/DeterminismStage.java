@@ -3,7 +3,7 @@ package org.waggle.driver.stage;
 import java.util.List;
 import org.waggle.driver.spark.TaskGpus;
 
-/** Finds out whether a retried or resumed step can give other weights. */
+/** Checks whether training is nondeterministic, so that a retried or resumed step could produce different weights. */
 public final class DeterminismStage {
     private DeterminismStage() {}
 

@@ -20,8 +20,7 @@ import org.waggle.executor.policy.PolicyKey;
 import org.waggle.executor.policy.TokenizerCache;
 
 /**
- * Scores evaluation samples under each node's initial model. Executors load it from its source, so it is no part of the
- * training state, and a resumed run measures the same.
+ * Scores evaluation samples under each node's initial model. Executors load that model from its source, so it is not part of the training state, and a resumed run gets the same scores.
  *
  * @param models the initial models, [nodes]
  * @param run unique for each start of a driver
@@ -32,7 +31,7 @@ record InitialModels(Broadcast<List<Model>> models, String run, EngineRecipe eng
     /**
      * Sends the models' descriptions to the executors.
      *
-     * @throws RunException if a node's token ids mean other text to its initial model
+     * @throws RunException if a node's policy and its initial model have different vocabularies
      */
     static InitialModels of(RunContext context, List<Model> models) {
         for (int node = 0; node < models.size(); node++) {

@@ -23,7 +23,7 @@ interface LaneReference extends Serializable {
         return new Gathered(PolicyGather.ofReference(context, policies), recipe instanceof ReferenceRecipe.Base);
     }
 
-    /** See {@link #of}. */
+    /** A reference policy that is gathered from weight shards, or is the adapter's base. Created by {@link #of}. */
     record Gathered(PolicyGather reference, boolean isBase) implements LaneReference {
         @Override
         public <R> R use(int node, List<Iterable<WeightShard>> weights, Function<@Nullable Policy, R> work) {

@@ -23,17 +23,14 @@ import org.waggle.driver.spark.Transfers;
 import org.waggle.executor.guard.Guarded;
 import org.waggle.executor.policy.PolicyCache;
 
-/**
- * Binds the {@link LearnedReward}s of one step to their broadcast states, and folds the step's groups into their next
- * states. Without such a reward it broadcasts nothing and runs no job.
- */
+/** Gives one step's {@link LearnedReward}s their broadcast states, and computes their next states from the step's groups. Broadcasts nothing and runs no job if there is no such reward. */
 public final class LearnStage {
     private final RunContext context;
     private final Step step;
     private final List<Bound> learners = new ArrayList<>();
     private final List<SortedMap<String, Reward>> rewards;
 
-    /** Broadcasts the states that the previous step left. */
+    /** Broadcasts the learned rewards' states from the previous step. */
     public LearnStage(RunContext context, Step step, ComponentStates states) {
         this.context = context;
         this.step = step;

@@ -32,7 +32,7 @@ public record PolicyGather(
         Broadcast<NodeModels> nodes, String run, String model, long version, long revision, EngineRecipe engine)
         implements Serializable {
 
-    /** Gathers the policies. */
+    /** Returns a loader for the policies being trained. */
     public static PolicyGather of(RunContext context, Policies policies) {
         return new PolicyGather(
                 context.nodes(),
@@ -43,7 +43,7 @@ public record PolicyGather(
                 context.engine());
     }
 
-    /** Gathers their reference policies. */
+    /** Returns a loader for the reference policies. */
     static PolicyGather ofReference(RunContext context, Policies policies) {
         long revision = policies.referenceVersion();
         return new PolicyGather(context.nodes(), context.run(), "reference", revision, revision, context.engine());

@@ -16,7 +16,7 @@ public final class PrecisionStage {
         return message(engine, OptionalInt.empty());
     }
 
-    /** Runs the same check on an executor. It always passes if the task has a GPU. */
+    /** Runs the check of {@link #here} on an executor. It always passes if the task has a GPU. */
     public static String onExecutor(RunContext context) {
         EngineRecipe engine = context.engine();
         if (engine.precision() == Precision.FLOAT32) {

@@ -31,13 +31,13 @@ public final class PreviewStage {
 
     private static final int MAX_TOKENS = 128;
 
-    /** Limit on the second copy of the weights, in a run whose memory plan includes no generation. */
+    /** Maximum size of the decoding copy of the weights, in a run whose memory plan includes no generation. Above this size, executors generate no previews. */
     private static final long UNPLANNED_BYTES = 2L << 30;
 
     private final RunContext context;
     private final ModelSpec model;
 
-    /** The stage for a run's first node. */
+    /** Creates the stage for a run's first node. */
     public PreviewStage(RunContext context) {
         this.context = context;
         this.model = context.specs().get(0);
@@ -97,9 +97,7 @@ public final class PreviewStage {
                 own.map(SamplingSettings::stop).orElse(List.of())));
     }
 
-    /**
-     * Returns the same requests at every step, so that the episodes before and after training have the same openings.
-     */
+    /** Returns the preview requests. They are the same at every step, so that episodes before and after training start alike. */
     private List<RolloutRequest> requests(SamplingSettings settings) {
         return IntStream.range(
                         0, (int) Math.min(prompts(), context.recipe().task().size(Split.HELD_OUT)))
@@ -108,7 +106,7 @@ public final class PreviewStage {
                 .toList();
     }
 
-    /** Without an evaluator nothing has validated these prompts, and an unusable one must not fail the run. */
+    /** Returns whether a held-out prompt is valid and fits the context. Without an evaluator nothing has validated these prompts, and an unusable prompt must not fail the run. */
     private boolean fits(int index, SamplingSettings settings) {
         try {
             Problem problem = context.task()

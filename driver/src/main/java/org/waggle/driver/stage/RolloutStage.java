@@ -65,14 +65,14 @@ public final class RolloutStage {
                         policy -> notes.of(policy.policy(), ofNodes.get(node).run(policy, gather.version(), wanted)))));
     }
 
-    /** As {@link #run}, from inference servers. Its lanes open no policy and reserve no GPU. */
+    /** Like {@link #run}, but samples from inference servers. The lanes load no policy and reserve no GPU. */
     public JavaRDD<ArrowBatch> served(RolloutWorker worker, List<RolloutRequest> requests, Deployment servers) {
         Placement clients =
                 Placement.on(context.spark().getConf(), context.engine().placement());
         return shuffled(clients.scoring(sampled(requests, List.of(), fromServers(worker, servers))));
     }
 
-    /** As {@link #run}, from inference servers. A lane opens the policy only if there are notes. */
+    /** Like {@link #run}, but samples from inference servers. A lane loads the policy only if it must annotate the groups. */
     public JavaRDD<ArrowBatch> served(
             RolloutWorker worker, List<RolloutRequest> requests, Deployment servers, Policies policies, Notes notes) {
         if (NO_NOTES.equals(notes)) {

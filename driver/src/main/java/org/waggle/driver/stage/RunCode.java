@@ -33,8 +33,8 @@ public final class RunCode implements AutoCloseable {
     /**
      * Broadcasts the code.
      *
-     * @param recipe has all phases of the run
-     * @param code by the file that the recipe names
+     * @param recipe the recipe with all phases of the run
+     * @param code the Python code, keyed by its file name in the recipe
      */
     public RunCode(JavaSparkContext spark, Recipe recipe, Map<String, PythonCode> code) {
         code.forEach((file, packed) -> archives.put(file, spark.broadcast(packed.archive())));

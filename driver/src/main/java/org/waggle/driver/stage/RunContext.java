@@ -57,7 +57,7 @@ public record RunContext(
         Replication replication,
         RunCode code,
         Optional<Fleet> servers) {
-    /** A context that calls no TRL reward function. */
+    /** Creates a context for work that calls no TRL reward function. */
     public RunContext(
             JavaSparkContext spark,
             Recipe recipe,
@@ -196,12 +196,12 @@ public record RunContext(
         return Guarded.of(axis, component, phase.name(), engine().componentTimeoutSeconds());
     }
 
-    /** Returns the level of the next version of the optimizer state. */
+    /** Returns the storage level for the next version of the optimizer state. */
     public StorageLevel stateStorage() {
         return replication.replicas() == 1 ? StorageLevel.MEMORY_AND_DISK() : storage();
     }
 
-    /** Returns the level of a reference policy. It is rarely copied, so {@code auto} always replicates it. */
+    /** Returns the storage level for a reference policy. A reference is rarely copied, so {@code state-replicas: auto} always replicates it. */
     public StorageLevel referenceStorage() {
         return StateReplicas.max(engine().stateReplicas()) == 1 ? StorageLevel.MEMORY_AND_DISK() : storage();
     }

@@ -78,7 +78,7 @@ public record ShardUpdate(
                 .toList();
     }
 
-    /** Returns the shard after the update. The holding decides whether the old version survives. */
+    /** Returns the shard after the update. {@code stateStorage} decides whether the old version is kept or overwritten. */
     StateShard apply(StateShard shard, StateStorage stateStorage, ReducedShard gradient) {
         int node = layout.node(shard.index());
         if (Double.isNaN(learningRates[node])) {

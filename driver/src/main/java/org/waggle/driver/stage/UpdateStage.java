@@ -77,10 +77,9 @@ public final class UpdateStage {
     }
 
     /**
-     * Sets the bias of critics, which is the last weight of a node, and releases the old state. This is no update: the
-     * version and the moments stay.
+     * Sets each given critic's bias, which is its node's last weight, and releases the old state. This is not an optimizer update, so the version and the moments are unchanged.
      *
-     * @param biases by node; usually empty
+     * @param biases the new biases by node index; usually empty
      */
     public Policies withValueBiases(Map<Integer, Float> biases, Policies policies) {
         if (biases.isEmpty()) {

@@ -34,7 +34,7 @@ public final class ValidationStage {
     private final Policies policies;
     private final LaneReference reference;
 
-    /** Makes items of held-out examples, on an executor. */
+    /** Converts held-out examples to training items, on an executor. */
     public interface Items extends Serializable {
         /** Returns the items of the usable examples in [from, to). */
         List<TrainingItem> between(ModelSpec model, long from, long to);

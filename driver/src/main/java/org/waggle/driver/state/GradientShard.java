@@ -56,7 +56,7 @@ public final class GradientShard implements Serializable {
         }
     }
 
-    /** Returns whether the sum may overwrite the values. */
+    /** Returns whether the values may be overwritten when the lanes' parts are summed. */
     boolean isWritable() {
         return ticket != null || values instanceof Received;
     }
@@ -78,7 +78,7 @@ public final class GradientShard implements Serializable {
         return ticket;
     }
 
-    /** Lane that computed it. */
+    /** Returns the index of the lane that computed this part. */
     public int lane() {
         return lane;
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param number identifies the handover within this process
  */
 public record LocalGradientTransfer(long number) implements Serializable {
-    /** The no-op handover, with which gradients are serialized through the shuffle. */
+    /** The no-op transfer, with which gradients are serialized through the shuffle. */
     public static final LocalGradientTransfer SERIALIZED = new LocalGradientTransfer(0);
 
     private static final AtomicLong NUMBERS = new AtomicLong();
@@ -30,7 +30,7 @@ public record LocalGradientTransfer(long number) implements Serializable {
         }
     }
 
-    /** Opens a handover, which the caller must finish. */
+    /** Opens a transfer, on which the caller must call {@link #finish}. */
     public static LocalGradientTransfer begin() {
         LocalGradientTransfer transfer = new LocalGradientTransfer(NUMBERS.incrementAndGet());
         DESKS.put(transfer.number, new Desk());
@@ -44,8 +44,8 @@ public record LocalGradientTransfer(long number) implements Serializable {
     /**
      * Registers a lane's part of a shard.
      *
-     * @param shard partition of the state
-     * @return the part to shuffle: one serialized as a ticket, or {@code part} itself for {@code TRAVELLING}
+     * @param shard the shard's partition index
+     * @return the part to shuffle: one serialized as a ticket, or {@code part} itself for {@link #SERIALIZED}
      */
     public GradientShard leave(int shard, GradientShard part) {
         if (isTravelling()) {
@@ -57,7 +57,7 @@ public record LocalGradientTransfer(long number) implements Serializable {
         return left;
     }
 
-    /** Runs an action that frees gradient memory when this handover finishes, or immediately for {@code TRAVELLING}. */
+    /** Runs an action that frees gradient memory when this transfer finishes, or immediately for {@link #SERIALIZED}. */
     public void freeing(Runnable owner) {
         if (isTravelling()) {
             owner.run();

@@ -100,7 +100,7 @@ public final class ReducedShard implements Serializable {
         return squares;
     }
 
-    /** Uses one index for both arrays, without which the JIT compiler does not vectorize the loop. */
+    /** Adds {@code piece} to {@code sum}. The JIT compiler vectorizes the loop only if both arrays use the same index. */
     private static void add(float[] sum, float[] piece) {
         for (int i = 0; i < PIECE; i++) {
             sum[i] += piece[i];

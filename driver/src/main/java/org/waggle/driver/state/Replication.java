@@ -10,13 +10,13 @@ import org.waggle.executor.policy.ModelSpec;
  * {@link #choose} is called, so work that cannot roll back to a checkpoint is always replicated.
  */
 public final class Replication {
-    /** Stands in for the time between updates until a step has been measured. */
+    /** The time between updates that is assumed until a step has been measured. */
     public static final double ASSUMED_UPDATE_SECONDS = 10;
 
-    /** A float32 master weight and two moments. */
+    /** Size of one parameter's optimizer state: a float32 master weight and two moments. */
     private static final int BYTES_PER_PARAMETER = 12;
 
-    /** Spark's block replication, as measured in docs/results/clusters.md. */
+    /** Throughput of Spark's block replication, as measured in docs/results/clusters.md. */
     private static final double BYTES_PER_CORE_SECOND = 0.19e9;
 
     // Shares of a step. They differ so that noisy step times do not flip the choice.
@@ -50,7 +50,7 @@ public final class Replication {
         return new Replication(engine.stateReplicas(), parameters, nodes.specs().size() * engine.shards());
     }
 
-    /** Returns 1 or 2. */
+    /** Returns the number of replicas, 1 or 2. */
     public int replicas() {
         return replicas;
     }

@@ -123,7 +123,7 @@ public enum ShardCodec {
     /** Writes a shard of this codec's type. */
     public abstract void write(DataOutput output, Object value) throws IOException;
 
-    /** Reads a shard. Except for a ticket's, its arrays belong to the caller alone. */
+    /** Reads a shard. The caller owns its arrays exclusively, unless it is a gradient that was passed by ticket. */
     public abstract Object read(DataInput input) throws IOException;
 
     /** Returns the object that a shard's {@code writeReplace} passes to Java serialization. */

@@ -30,7 +30,7 @@ public final class StateShard implements Serializable {
         this.held = values;
     }
 
-    /** A shard on a device is serialized as a handle. */
+    /** Serializes a shard on the heap through its codec, and a shard on a device as only a handle. */
     private Object writeReplace() {
         return held instanceof OptimizerShard ? ShardCodec.STATE.proxy(this) : this;
     }

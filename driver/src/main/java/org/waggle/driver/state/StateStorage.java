@@ -43,7 +43,7 @@ public sealed interface StateStorage extends Serializable {
     /** Returns a shard's weights in the given compute precision. */
     WeightShard weights(StateShard shard, Precision precision);
 
-    /** Returns the handover that carries the parts of one gradient to the tasks that sum them. */
+    /** Returns the transfer that carries the parts of one gradient to the tasks that sum them. */
     LocalGradientTransfer handover();
 
     /**
@@ -87,7 +87,7 @@ public sealed interface StateStorage extends Serializable {
                     : LocalGradientTransfer.SERIALIZED;
         }
 
-        /** Parts that are handed over are summed in place, outside the heap. */
+        /** Returns a range of a lane's gradient. Float32 parts are passed by reference and summed in place, outside the heap. */
         @Override
         public GradientValues gradient(GradientAccumulator lane, long from, long to) {
             if (transport != GradientTransport.FLOAT32) {
@@ -135,7 +135,7 @@ public sealed interface StateStorage extends Serializable {
             return LocalGradientTransfer.begin();
         }
 
-        /** A node with an empty batch has no gradient parts, and its sum is never read. */
+        /** Sums the parts on the GPU. A node with an empty batch has no parts, and gets a sum on the host that is never read. */
         @Override
         public ReducedShard sum(int index, int length, List<GradientShard> parts) {
             return parts.isEmpty() ? ReducedShard.sum(index, length, parts) : ReducedShard.sumOnDevice(index, parts);

@@ -29,7 +29,7 @@ public sealed interface WeightShard extends Serializable {
     /** Type of the weights. */
     Precision precision();
 
-    /** A shard of the same values that shares no array with the master weights. */
+    /** Returns a shard with this shard's values that shares no array with the master weights. */
     WeightShard copy();
 
     /**

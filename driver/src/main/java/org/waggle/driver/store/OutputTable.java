@@ -9,13 +9,12 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.waggle.common.data.Group;
 
 /**
- * The outputs of completions that are not text, one row each. It is stored next to the table of samples, is partitioned
- * in the same way, and joins it on {@code group_id} and {@code sample}.
+ * The table of completion outputs that are not text, one row each. It is stored next to the rollouts table, is also partitioned by step, and joins that table on {@code group_id} and {@code sample}.
  *
- * @param rollouts the table of samples
+ * @param rollouts the rollouts table
  */
 public record OutputTable(RolloutTable rollouts) {
-    /** Name of its folder, and of its view in SQL. */
+    /** Name of the table's folder and SQL view. */
     public static final String NAME = "outputs";
 
     static final MessageType SCHEMA = MessageTypeParser.parseMessageType("""
@@ -27,12 +26,12 @@ public record OutputTable(RolloutTable rollouts) {
         }
         """);
 
-    /** Returns its files, step by step. */
+    /** Returns access to this table's files, which have the rollouts table's layout of one folder per step. */
     public RolloutTable files() {
         return new RolloutTable(rollouts.storage(), new Path(rollouts.root().getParent(), NAME));
     }
 
-    /** Returns a Spark SQL query for its rows, which has none if the run sampled only text. */
+    /** Returns a Spark SQL query for all rows. Its result is empty if the run sampled only text. */
     public String query() {
         return files().steps().isEmpty()
                 ? "SELECT '' AS group_id, 0 AS sample, '' AS media_type, X'' AS content, 0 AS step WHERE false"

@@ -16,7 +16,7 @@ import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
 import org.waggle.common.storage.Storage;
 
-/** Writes a Parquet file from within a task. It appears when it is complete; a retried task overwrites its own. */
+/** Writes a Parquet file from within a task. The file appears only when complete, and a retried task overwrites it. */
 final class ParquetRows {
     private ParquetRows() {}
 

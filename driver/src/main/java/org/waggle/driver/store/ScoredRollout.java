@@ -15,7 +15,7 @@ import org.waggle.common.data.ScoredGroup;
  */
 public record ScoredRollout(
         String run, String phase, long seed, ScoredGroup group, float[][] advantages, int[][] updates) {
-    /** Checks that every completion has its arrays. */
+    /** Checks that {@code advantages} and {@code updates} have one entry per completion. */
     public ScoredRollout {
         int size = group.group().size();
         if (advantages.length != size || updates.length != size) {

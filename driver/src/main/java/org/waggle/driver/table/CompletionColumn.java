@@ -18,9 +18,9 @@ import org.waggle.executor.task.RowTask;
  */
 record CompletionColumn(TableInputs inputs, String path) {
     /**
-     * Resolves a column. It does not become a part of the prompt, whatever it is called.
+     * Resolves the completion column {@code reply}. That column never becomes part of the prompt, whatever its name.
      *
-     * @throws RunException if it or the prompt column is missing or of another type
+     * @throws RunException if the completion or prompt column is missing or has an unsupported type
      */
     static CompletionColumn of(TableColumns table, InferenceModel model, String input, String reply) {
         Resolved column = table.reply(reply);
@@ -51,10 +51,9 @@ record CompletionColumn(TableInputs inputs, String path) {
     }
 
     /**
-     * Returns {@code answer}, which is where generated completions are by default, or else the column that SFT would
-     * train on.
+     * Returns the column to score by default: {@code answer}, where generated completions go by default, or else the column that SFT would train on.
      *
-     * @throws RunException if there is none
+     * @throws RunException if the table has neither column
      */
     static String usual(TableInputs inputs) {
         Map<String, String> roles = inputs.roles();

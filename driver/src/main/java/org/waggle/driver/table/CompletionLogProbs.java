@@ -28,7 +28,7 @@ record CompletionLogProbs(InferenceRows prompts, String reply, boolean isDocumen
         return rows.stream().map(row -> List.of(of(policy, row.values()))).toList();
     }
 
-    /** One row at a time, as rounding would depend on the rest of a batch. */
+    /** Scores one row. Rows are not batched, because rounding would then depend on the rest of the batch. */
     private Result of(OpenPolicy policy, JsonNode row) {
         TrainingSequence sequence;
         try {

@@ -35,9 +35,9 @@ public final class FileRows {
     private final DataOrigin.Files files;
 
     /**
-     * Finds the files, and prints a hint if the path has others, such as those of a test split.
+     * Finds the data files, and prints a hint if the path also has unused files, such as a test split.
      *
-     * @throws RunException if there are none
+     * @throws RunException if there are no data files
      */
     public FileRows(SparkSession spark, String path) {
         Storage storage = new Storage(spark.sparkContext().hadoopConfiguration());

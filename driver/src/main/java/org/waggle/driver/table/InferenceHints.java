@@ -2,7 +2,7 @@ package org.waggle.driver.table;
 
 import org.slf4j.LoggerFactory;
 
-/** Batch inference has no console, so its hints go to the driver's log. */
+/** Writes the hints of batch inference, which has no console, to the driver's log. */
 public final class InferenceHints {
     private InferenceHints() {}
 

@@ -27,14 +27,14 @@ import org.waggle.executor.policy.OpenPolicy;
  * Turns rows into requests for completions.
  *
  * @param required whether an environment or a reward reads all columns of a row
- * @param repeated watches the seeds; null if nothing is drawn at random
+ * @param repeated detects rows with the same seed; null if generation is not random
  */
 record Requests(
         InferenceRows prompts,
         RowSampling draws,
         RequiredColumns required,
         @Nullable RepeatedSeeds repeated) implements Serializable {
-    /** Says how long the completions of a request may be. */
+    /** Computes the maximum completion length for a request. */
     @FunctionalInterface
     interface Limit {
         /**
@@ -45,7 +45,7 @@ record Requests(
         int maxTokens(Request request) throws BadRow;
     }
 
-    /** Samples the valid rows together, [rows][samples]; each other row gets the reason why it is invalid. */
+    /** Samples all valid rows together and returns the results, [rows][samples]. An invalid row's results hold the reason why it is invalid. */
     List<List<Result>> sampled(
             OpenPolicy policy,
             List<Input> rows,
@@ -91,7 +91,7 @@ record Requests(
         return request;
     }
 
-    /** From the row's values, so that its position doesn't matter. */
+    /** Derives a row's seed from its values, so that the row's position in the table doesn't matter. */
     private Seed seed(Problem problem, JsonNode row) throws BadRow {
         Seed seed = new Seed(draws.seed())
                 .at(problem.chat().isEmpty() ? problem.prompt() : problem.chat().json());

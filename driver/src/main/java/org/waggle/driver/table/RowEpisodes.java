@@ -9,7 +9,7 @@ import org.waggle.driver.table.RowsWithColumns.Result;
 import org.waggle.executor.inference.EpisodeRunner;
 import org.waggle.executor.policy.OpenPolicy;
 
-/** Runs the episodes of each row. The last turn of each is its answer. */
+/** Runs the episodes of each row. An episode's last turn is its answer. */
 record RowEpisodes(Requests requests, SamplingSettings settings, EpisodeRunner runner) implements RowsWithColumns.Work {
     @Override
     public List<List<Result>> of(OpenPolicy policy, List<Input> rows, int slots) {

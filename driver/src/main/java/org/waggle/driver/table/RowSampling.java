@@ -4,14 +4,14 @@ import java.io.Serializable;
 import org.waggle.common.failure.Check;
 
 /**
- * How many completions each row gets, and what seeds them besides the row's prompt.
+ * The number of completions per row, and the values that seed them in addition to the row's prompt.
  *
  * @param seedColumn a column whose value is part of a row's seed; empty for none
- * @param samples completions of each row, each in a row of its own
- * @param isNumbered whether a column has the index of each
+ * @param samples number of completions per input row; each becomes one output row
+ * @param isNumbered whether the output has a column with each completion's index
  */
 public record RowSampling(long seed, String seedColumn, int samples, boolean isNumbered) implements Serializable {
-    /** A task holds all completions of a row at once. */
+    /** Maximum completions per row. More are rejected, because a task holds all of a row's completions at once. */
     private static final int MAX_SAMPLES = 16_384;
 
     /** Validates the number of samples. */
@@ -19,7 +19,7 @@ public record RowSampling(long seed, String seedColumn, int samples, boolean isN
         Check.that(samples >= 1 && samples <= MAX_SAMPLES, "n", samples, "must be from 1 to " + MAX_SAMPLES);
     }
 
-    /** Returns one completion for each row, seeded by its prompt alone. */
+    /** Returns the settings for one completion per row, without a seed column. */
     public static RowSampling one(long seed) {
         return new RowSampling(seed, "", 1, false);
     }

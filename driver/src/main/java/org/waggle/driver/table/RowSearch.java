@@ -42,7 +42,7 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
                 completion -> Result.of(completion.text()));
     }
 
-    /** Returns the name of a reward that cannot do without the reference answer, if there is one. */
+    /** Returns the name of a reward that requires the ground truth, if there is one. */
     static Optional<String> needingAnswer(RequiredColumns required) {
         return rewards(required).entrySet().stream()
                 .filter(reward -> reward.getValue().neededColumns(Set.of()).equals(Set.of(RowTask.ANSWER)))
@@ -54,7 +54,7 @@ record RowSearch(Requests requests, SamplerRunner runner) implements RowsWithCol
         return required.consumers().train().rewards();
     }
 
-    /** A reward that failed later would abort the job for one row. */
+    /** Checks that the rewards can score a request's row. If a reward failed later, one bad row would abort the job. */
     private void validateRewards(Request request) throws BadRow {
         Optional<String> needing =
                 request.problem().answer().isBlank() ? needingAnswer(requests.required()) : Optional.empty();

@@ -29,7 +29,7 @@ public final class RunTables {
     /**
      * Opens a run.
      *
-     * @throws RunException if the folder holds none
+     * @throws RunException if the folder holds no run
      */
     public RunTables(SparkSession spark, String run) {
         this.spark = spark;
@@ -49,7 +49,7 @@ public final class RunTables {
         return (storage.qualified(run) + "/").startsWith(storage.qualified(folder) + "/");
     }
 
-    /** Copies the recipe, the code and the tables into a folder, which can then stand for the run's environment. */
+    /** Copies the recipe, code and tables into a folder, from which the run's environment can then be loaded. */
     public void copyEnvironment(String target) {
         for (Path part : List.of(folder.recipe(), folder.code(), folder.tables())) {
             Path copy = new Path(storage.qualified(target), part.getName());

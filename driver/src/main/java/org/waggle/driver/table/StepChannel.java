@@ -53,7 +53,7 @@ public final class StepChannel implements StepListener {
         return take(replies);
     }
 
-    /** Releases both threads. A run that has not ended continues on its own. */
+    /** Unblocks the caller's thread and the training thread. A run that has not ended continues on its own. */
     public void close() {
         closed = true;
         requests.add(Request.NEXT);

@@ -122,12 +122,12 @@ record TableColumns(StructType schema, SQLConf conf) {
         }
     }
 
-    /** Whether there is a {@link #holder}, or several. */
+    /** Returns whether at least one column matches the path; see {@link #holder}. */
     boolean has(String path) {
         return isRepeated(path) || holder(path).isPresent();
     }
 
-    /** Whether several columns could be the {@link #holder}, as after a join. */
+    /** Returns whether several columns match the path, as after a join, which makes {@link #holder} ambiguous. */
     boolean isRepeated(String path) {
         try {
             return ColumnPath.step(List.of(schema.fieldNames()), path)
@@ -138,7 +138,7 @@ record TableColumns(StructType schema, SQLConf conf) {
         }
     }
 
-    /** Whether two names mean the same value. */
+    /** Returns whether two names refer to the same column or nested value. */
     boolean areSame(String one, String other) {
         return one.equals(other)
                 || (one.strip().equalsIgnoreCase(other.strip())
@@ -152,15 +152,15 @@ record TableColumns(StructType schema, SQLConf conf) {
     }
 
     /**
-     * Returns the columns with a result and its reason appended.
+     * Returns these columns plus an output column and the column that explains a missing output.
      *
-     * @throws RunException if one of the two names is taken
+     * @throws RunException if either new column's name is taken
      */
     TableColumns withOutput(String name, DataType type) {
         return with(name, type).with(name + TableModel.REASON, DataTypes.StringType);
     }
 
-    /** Returns the schema with the indices of an output's samples appended, if they are numbered. */
+    /** Returns the schema, plus a column of sample indices if {@code draws} numbers the samples. */
     StructType withSamples(String output, RowSampling draws) {
         return draws.isNumbered()
                 ? with(output + TableModel.SAMPLE, DataTypes.IntegerType).schema()

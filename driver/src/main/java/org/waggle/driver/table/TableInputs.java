@@ -40,10 +40,10 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     record Encoded(Dataset<Row> rows, RowDecoder decoder) {}
 
     /**
-     * Infers the roles.
+     * Infers which column has which role.
      *
      * @param input the prompt column; empty to infer it
-     * @throws RunException if there is none, or the model cannot read it
+     * @throws RunException if there is no prompt column, or the model cannot read it
      */
     static TableInputs of(TableColumns table, InferenceModel model, String input) {
         model.requireLanguageModel();
@@ -112,7 +112,7 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
         return new InferenceRows(prompt(), parts, hasTemplate(model), prefills);
     }
 
-    /** Says which columns extend the prompts unasked, and which do not although training on this table would. */
+    /** Prints hints that name the columns added to the prompts automatically, and the columns left out although training on this table would add them. */
     void printHints() {
         List<String> added = extending(roles).stream()
                 .filter(column -> model.columns().values().stream().noneMatch(known -> table.areSame(known, column)))
@@ -145,9 +145,9 @@ record TableInputs(TableColumns table, InferenceModel model, Map<String, String>
     }
 
     /**
-     * Appends the column that a task decodes, as training's tasks do.
+     * Appends a struct column of the input values, which Spark tasks decode as in training.
      *
-     * @throws RunException if one that is read has no name of its own
+     * @throws RunException if an input column's name is ambiguous
      */
     Encoded encoded(Dataset<Row> rows, Source.Selection selection) {
         Set<StructField> fields = new LinkedHashSet<>();

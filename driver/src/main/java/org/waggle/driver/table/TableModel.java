@@ -77,7 +77,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
      * Reads a model without its weights, in the precision that {@code waggle generate} would use.
      *
      * @param source a run, whose newest checkpoint is used, or a model's folder; executors must be able to read it
-     * @throws RunException if there is none
+     * @throws RunException if the source holds no model
      */
     public static TableModel open(SparkSession spark, String source) {
         Versions.requireSupported();
@@ -87,7 +87,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         return new TableModel(UUID.randomUUID().toString(), model, writtenMillis(storage, model));
     }
 
-    /** Whether its files have been replaced or deleted since it was opened. */
+    /** Returns whether the model's files have been replaced or deleted since it was opened. */
     public boolean isOutdated(SparkSession spark) {
         return writtenMillis(storage(spark), model) != writtenMillis;
     }
@@ -110,7 +110,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
     /**
      * Returns the model in another precision.
      *
-     * @param precision float32 or bfloat16; empty for its own
+     * @param precision float32 or bfloat16; empty to keep the current precision
      */
     public TableModel in(String precision) {
         Precision chosen = precision.isEmpty()
@@ -123,7 +123,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         return chosen == model.precision() ? this : new TableModel(key + "-" + chosen, model.in(chosen), writtenMillis);
     }
 
-    /** Returns the model with another quantization: nf4, none, or auto for its own. */
+    /** Returns the model with another quantization: nf4, none, or auto to keep the model's own. */
     public TableModel quantized(String quantization) {
         InferenceModel other = model.in(Quantization.parse(quantization));
         Quantization chosen = other.spec().quantization();
@@ -135,7 +135,7 @@ public record TableModel(String key, InferenceModel model, long writtenMillis) {
         return model.spec().text().maxPositions();
     }
 
-    /** Returns the default limit on all turns and observations of an episode together. */
+    /** Returns the default limit on the total tokens of an episode's turns and observations. */
     public int episodeTokens() {
         return EpisodeRunner.defaultMaxTokens(model.spec());
     }

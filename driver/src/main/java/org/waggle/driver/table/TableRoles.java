@@ -21,12 +21,12 @@ import org.waggle.executor.task.RowTask;
  * Assigns roles to the columns of a table through {@link TableSchemaInference}, for training and for inference alike.
  */
 record TableRoles(TableColumns table) {
-    /** How a message calls the table. */
+    /** The text that error messages use for the table in place of a file path. */
     static final String PATH = "of the table";
 
     private static final String HIDDEN = "waggle_hidden_";
 
-    /** Returns the column that holds the prompts under some roles: of pairs with an implicit prompt, the chosen. */
+    /** Returns the prompt column of a role mapping. For preference pairs with an implicit prompt, this is the {@code chosen} column. */
     static Optional<String> prompt(Map<String, String> roles) {
         return Stream.of(RowTask.PROMPT, RowTask.MESSAGES, RowTask.CHOSEN)
                 .flatMap(role -> Stream.ofNullable(roles.get(role)))
@@ -34,10 +34,10 @@ record TableRoles(TableColumns table) {
     }
 
     /**
-     * Returns the roles that training would infer. It reads no rows, so the numbering of choices is left open.
+     * Returns the roles that training would infer. Reads no rows, so it does not determine how multiple-choice options are numbered.
      *
-     * @param input the prompt column; empty to infer it too
-     * @throws RunException if it is missing, ambiguous or of another type
+     * @param input the prompt column; empty to infer that too
+     * @throws RunException if the prompt column is missing, ambiguous or of an unsupported type
      */
     SortedMap<String, String> inferred(String input) {
         if (!input.isEmpty()) {
@@ -53,8 +53,7 @@ record TableRoles(TableColumns table) {
     }
 
     /**
-     * Returns the roles for a model. Those of its training take precedence, where the table has their columns. If it
-     * has the prompt column of training, no other column extends the prompt, except those that a chat template reads.
+     * Returns the column roles for inference with a model. The roles from the model's training take precedence, where the table has their columns. If the prompt column is the one used in training, no newly inferred column is added to the prompt, except columns that a chat template reads.
      *
      * @param trained the columns of the model's training by role; empty if they are unknown
      */
@@ -110,9 +109,9 @@ record TableRoles(TableColumns table) {
     }
 
     /**
-     * Returns the roles that are inferred if a given column is called {@code prompt}.
+     * Returns the roles that would be inferred if the column {@code input} were named {@code prompt}.
      *
-     * @param infer infers the roles of the table after its columns are renamed, in order
+     * @param infer infers the table's roles, given the new names of its columns in order
      */
     SortedMap<String, String> named(String input, Function<String[], SortedMap<String, String>> infer) {
         Resolved column = table.input(input);
@@ -139,7 +138,7 @@ record TableRoles(TableColumns table) {
         return roles;
     }
 
-    /** Renames the columns that a path starts with, so that they get no role; false if there is none. */
+    /** Renames the columns that a path starts with, so that they get no role. Returns whether any column matched. */
     private static boolean hide(String[] names, String path) {
         int[] found = IntStream.range(0, names.length)
                 .filter(i -> names[i].strip().equalsIgnoreCase(path.strip())

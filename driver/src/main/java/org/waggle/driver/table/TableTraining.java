@@ -59,7 +59,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return Storage.shown(new RunFolder(storage.qualified(run)).free(storage).root());
     }
 
-    /** Returns a model's path for a recipe; for a run, that of its final model. */
+    /** Returns a model's path for use in a recipe. If {@code source} is a run, returns the path of its final model. */
     public static String model(SparkSession spark, String source) {
         return new RunFolders(new Storage(spark.sparkContext().hadoopConfiguration())).forRecipe(source);
     }
@@ -94,7 +94,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         return onTable(table, job -> job.train(table.sparkSession(), out, stop, listener));
     }
 
-    /** Calls {@code work} with this training, whose task is then the table. */
+    /** Calls {@code work} with a copy of this training that uses the table as its task. */
     <R> R onTable(Dataset<Row> table, Function<TableTraining, R> work) {
         // Global, as the data are read in whichever session is active.
         String view = "waggle_" + UUID.randomUUID().toString().replace('-', '_');
@@ -109,7 +109,7 @@ public record TableTraining(String recipe, List<String> overrides, String run) {
         }
     }
 
-    /** A join can leave several columns of one name, none of which can be selected. */
+    /** Rejects a table with duplicate column names, as a join can produce. Spark cannot select such columns. */
     private static void requireDistinctNames(Dataset<Row> table) {
         Set<String> seen = table.sparkSession().sessionState().conf().caseSensitiveAnalysis()
                 ? new TreeSet<>()

@@ -4,9 +4,9 @@ import org.waggle.common.data.Problem;
 import org.waggle.driver.dataset.schema.BadRow;
 import org.waggle.executor.policy.OpenPolicy;
 
-/** Refuses a text that cannot fit a context before it is tokenized, which takes seconds for each few megabytes. */
+/** Rejects a text that is clearly too long for the context without tokenizing it, which takes seconds for every few megabytes. */
 final class TextLimit {
-    /** Far more than tokens have on average. */
+    /** The characters allowed per token of context before a text is rejected. Far above the length of an average token. */
     private static final long CHARACTERS_PER_TOKEN = 64;
 
     private static final long MIN_CHARACTERS = 1_000_000;

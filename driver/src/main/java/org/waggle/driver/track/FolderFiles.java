@@ -40,7 +40,7 @@ record FolderFiles(Storage storage, Path root) implements TrackerFiles {
         });
     }
 
-    /** Stock Hadoop knows S3 only as {@code s3a:}; EMR and Databricks also configure {@code s3:}. */
+    /** Returns the files under a URI. Rewrites {@code s3:} to stock Hadoop's {@code s3a:}, unless {@code s3:} is configured, as on EMR and Databricks. */
     @Override
     public TrackerFiles at(String uri) {
         boolean hasS3 = storage.configuration().get("fs.s3.impl") != null;

@@ -15,7 +15,7 @@ final class Deberta implements Architecture {
     private static final String ENCODER = "deberta.encoder.";
     private static final String RELATIVE = "relative_attention";
 
-    /** Attention scores per head and key that a layer holds at once: by content, by distance, and as weights. */
+    /** Number of attention score arrays that a layer holds at once per head: content scores, relative-position scores and attention weights. */
     private static final long SCORE_COPIES = 4;
 
     @Override
@@ -105,12 +105,12 @@ final class Deberta implements Architecture {
                 key + "_is_gelu", config.oneOf(key, otherwise, "gelu", "tanh").equals("gelu") ? 1 : 0);
     }
 
-    /** These keys are unset at 0 or -1. */
+    /** Returns a key's value if it is positive, else {@code otherwise}. DeBERTa's configuration uses 0 or -1 for "unset". */
     private static int positive(ConfigNode config, String key, int otherwise) {
         return config.integer(key, 0) > 0 ? config.size(key) : otherwise;
     }
 
-    /** Returns the options that a key selects, as a list or as a string such as {@code p2c|c2p}. */
+    /** Returns the options that a key selects. The key's value may be a list or a string such as {@code p2c|c2p}. */
     private static List<String> options(ConfigNode config, String key, List<String> supported) {
         List<String> given = config.node().path(key).isTextual()
                 ? List.of(config.text(key, "").toLowerCase(Locale.ROOT).strip().split("\\s*\\|\\s*", -1))

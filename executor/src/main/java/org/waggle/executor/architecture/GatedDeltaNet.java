@@ -13,7 +13,7 @@ import org.waggle.common.architecture.ConfigNode;
  * @param kernel number of tokens that the convolution reads
  */
 record GatedDeltaNet(int keyHeads, int keySize, int valueHeads, int valueSize, int kernel) {
-    /** As {@code chunk_length} in delta.py. */
+    /** Tokens per chunk of the delta rule. Must match {@code chunk_length} in delta.py. */
     private static final int CHUNK_TOKENS = 64;
 
     static GatedDeltaNet of(ConfigNode config) {

@@ -94,7 +94,7 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /** Returns the same parameters, named without PEFT's prefix. */
+    /** Returns the layout of the adapter's parameters, named without PEFT's prefix. */
     public ParameterLayout withoutPrefix() {
         ParameterLayout.Builder layout = new ParameterLayout.Builder();
         for (Parameter parameter : parameters()) {
@@ -123,7 +123,7 @@ public final class AdapterLayout {
                 .toArray();
     }
 
-    /** Returns each target's group in the base, its first output there, and that group's outputs; [targets * 3]. */
+    /** Returns three numbers per target, [targets * 3]: the index of its fused parameter group in the base model, the index of its first output within that group, and the group's total outputs. */
     public long[] joins(ParameterLayout ofBase) {
         Set<Parameter> adapted = targets.stream().map(Target::base).collect(Collectors.toSet());
         LongStream.Builder joins = LongStream.builder();

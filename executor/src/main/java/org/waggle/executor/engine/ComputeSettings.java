@@ -37,7 +37,7 @@ public record ComputeSettings(
         offload = offload == Offload.AUTO || activations == Activations.KEPT ? Offload.NONE : offload;
     }
 
-    /** Decodes with the exact weights, and offloads nothing. */
+    /** Creates settings that decode with the exact weights and offload nothing. */
     public ComputeSettings(
             OptionalInt gpu,
             int threads,
@@ -88,7 +88,7 @@ public record ComputeSettings(
                 gpu, threads, decodingThreads, headChunkTokens, activations, precision, other, offload);
     }
 
-    /** Computes on the CPU, in float32, and keeps activations. */
+    /** Returns settings for float32 on the CPU, without gradient checkpointing. */
     public static ComputeSettings cpu(int threads, int headChunkTokens) {
         return new ComputeSettings(
                 OptionalInt.empty(), threads, threads, headChunkTokens, Activations.KEPT, Precision.FLOAT32);

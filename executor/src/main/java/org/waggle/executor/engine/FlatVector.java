@@ -22,10 +22,7 @@ import org.waggle.executor.engine.runtime.Tensors;
 import org.waggle.executor.engine.runtime.TorchArguments;
 import org.waggle.executor.engine.runtime.TorchRuntime;
 
-/**
- * A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are
- * rounded to a precision, and held in the same or a wider one.
- */
+/** A flat vector in libtorch's memory, on the device of its manager, that Java fills and reads in pieces. Its values are rounded to the requested precision, but may be stored in a wider dtype. */
 public final class FlatVector {
     /** Number of values written per chunk. */
     private static final int PIECE = 1 << 20;
@@ -142,7 +139,7 @@ public final class FlatVector {
         }
     }
 
-    /** Returns a view of each parameter by its name, in a layout that fuses none. */
+    /** Returns a view of each parameter, by name. The layout must have no fused parameters. */
     public Map<String, PtNDArray> named(ParameterLayout layout, PtNDManager owner) {
         List<PtNDArray> views = views(layout, owner);
         Map<String, PtNDArray> named = new LinkedHashMap<>();

@@ -12,10 +12,10 @@ public interface FrozenSource {
     /** Returns a value that is equal only for sources of the same weights, which then share their memory. */
     Object identity();
 
-    /** Returns a range of the flat vector, whose offsets start at 0. */
+    /** Returns a source for a range of the flat vector. The source's offsets are relative to {@code from}. */
     WeightSource values(long from, long size, Precision precision);
 
-    /** Returns a parameter in NF4, if the model holds it so. */
+    /** Returns a parameter as an NF4 matrix, or empty if the model does not quantize it. */
     Optional<Nf4Matrix> quantized(Parameter parameter);
 
     /** Returns the parameters that can be memory-mapped, by their offsets in the flat vector. */

@@ -10,10 +10,10 @@ import org.waggle.common.recipe.Offload;
 public final class GpuMemory {
     private static final long FLOAT = Float.BYTES;
 
-    /** As {@code block_length} in query_blocks.py. */
+    /** Queries per block of blockwise attention. Must match {@code block_length} in query_blocks.py. */
     private static final long BLOCK_QUERIES = 512;
 
-    /** As {@code temporary_values} in layers.py. */
+    /** Values per piece when a large temporary tensor is split. Must match {@code temporary_values} in layers.py. */
     private static final long TEMPORARY_VALUES = 1 << 25;
 
     /** Bytes per token of ids, positions, indices and scores. */
@@ -73,17 +73,17 @@ public final class GpuMemory {
         return cache;
     }
 
-    /** Returns an estimate, not a bound, for a model that keeps so many bytes per token for its backward pass. */
+    /** Returns an estimate, not a bound, for a model that saves {@code bytesPerToken} of activations for its backward pass. */
     public static GpuMemory linear(ModelShape shape, Precision precision, long bytesPerToken) {
         return new GpuMemory(shape, precision, new Layers(1, 0, bytesPerToken, 0, 0, 0, 0, false), Widths.NONE);
     }
 
     /**
-     * Returns the tokens of the largest micro-batch. That exceeds the limit if one item does, since items stay whole.
+     * Returns the token count of the largest micro-batch. It exceeds the limit if a single item does, since items are never split.
      *
      * @param limit {@code micro-batch-tokens}
-     * @param sequences most sequences of an item
-     * @param length most tokens of a prompt with its completion
+     * @param sequences maximum sequences per item
+     * @param length maximum tokens of a prompt plus its completion
      */
     public long microBatchTokens(int limit, int sequences, int length) {
         return Math.max(
@@ -140,18 +140,18 @@ public final class GpuMemory {
         return FLOAT * widths.hidden();
     }
 
-    /** Per key: a block's scores, weights, their gradient and masks; copies and gradients of keys and values. */
+    /** Returns attention's bytes per key: a query block's scores, weights, their gradient and masks, plus copies and gradients of the keys and values. */
     private long attention(long queries) {
         return FLOAT * (queries * (3L * layers.heads() + 1) + 10 * layers.keyWidth());
     }
 
-    /** Two chunks' products, three float32 temporaries (six with a soft cap), and the weight's gradient. */
+    /** Returns the LM head's bytes: the logits of two chunks, three float32 temporaries (six with a soft cap), and the weight's gradient. */
     private long head(long chunk) {
         long perLogit = 2L * precision.bytes() + FLOAT * (layers.capsLogits() ? 6 : 3);
         return widths.vocabulary() * (chunk * perLogit + (long) widths.hidden() * precision.bytes());
     }
 
-    /** The temporaries of {@code blockwise_gradient_norm}. */
+    /** Returns the bytes of the temporary tensors in {@code blockwise_gradient_norm}. */
     private long gradientNorms(long tokens) {
         return 6 * FLOAT * Math.min(TEMPORARY_VALUES, widths.vocabulary() * Math.max(tokens, widths.hidden()));
     }

@@ -42,19 +42,18 @@ public interface ModelShape extends Serializable {
     Policy open(ComputeSettings settings, WeightSource source);
 
     /**
-     * Opens the model with weights that are not trained. Text models of equal sources share one copy per device.
+     * Opens the model with frozen weights. Text models with equal sources share one copy per device.
      *
-     * @param forLora whether to round as the policies of {@link Policy#adapted} do, so that a new adapter has a KL
-     *     divergence of exactly 0 from it
+     * @param forLora whether to round as the policies of {@link Policy#adapted} do, so that a new adapter has a KL divergence of exactly 0 from the frozen model
      */
     default Policy openFrozen(ComputeSettings settings, FrozenSource source, boolean forLora) {
         return open(settings, source.values(0, layout().size(), settings.precision()));
     }
 
     /**
-     * Returns this shape for a feature that needs a vocabulary, such as a judge or an episode.
+     * Returns this shape as a text model's, for a feature that needs a vocabulary, such as an LLM judge or an episode.
      *
-     * @throws org.waggle.common.failure.RunException if the model has none
+     * @throws org.waggle.common.failure.RunException if the model has no vocabulary
      */
     TextShape asText();
 }

@@ -34,7 +34,7 @@ public interface TextShape extends ModelShape, ModelDefinition {
     /** Returns the number of outputs of the value or classification head; 0 without one. */
     int values();
 
-    /** Returns this model with a value head of so many outputs, keeping any LM head. */
+    /** Returns this model with a value head that has the given number of outputs, keeping any LM head. */
     TextShape withValues(int outputs);
 
     /** Returns this model with a bias in its value head. */

@@ -73,10 +73,7 @@ public final class TokenBatch {
         return new TokenBatch(this, other, returnsHiddenStates);
     }
 
-    /**
-     * Returns this batch, for which a decoder appends its {@link TextShape#hidden} final hidden states to
-     * {@link TokenScores#values}, and backpropagates their derivatives.
-     */
+    /** Returns a copy of this batch that requests hidden states: a decoder appends its {@link TextShape#hidden} final hidden states to {@link TokenScores#values}, and backpropagates their derivatives. */
     public TokenBatch withHiddenStates() {
         return new TokenBatch(this, source, true);
     }
@@ -191,7 +188,7 @@ public final class TokenBatch {
             return new TokenBatch(families, packed.plan(), packed.sizes(), predictors, targets);
         }
 
-        /** A single sequence needs no branch. */
+        /** Returns whether a family has only one completion, and so is packed with its prompt as a root without branches. */
         private static boolean isWhole(Family family) {
             return family.completions().size() == 1;
         }

@@ -18,7 +18,7 @@ public record TokenScores(float[] logp, float[] entropy, float[][] values, float
         this(logp, entropy, values, means, new float[0]);
     }
 
-    /** The scores of text. */
+    /** Creates a text model's scores, without Gaussian means or top-1 flags. */
     public TokenScores(float[] logp, float[] entropy, float[][] values) {
         this(logp, entropy, values, new float[0][]);
     }

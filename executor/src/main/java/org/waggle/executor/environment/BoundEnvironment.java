@@ -22,11 +22,10 @@ import org.waggle.executor.reward.external.TrlCall;
 import org.waggle.executor.reward.external.TrlReward;
 
 /**
- * A Python environment with its code. Its instances do not leave their workers, so the reward functions that may read
- * them run in the same JVM, before the scoring stage.
+ * A Python environment with its code. Environment instances never leave their worker processes, so reward functions that may read an instance run in the episode's JVM, before the scoring stage.
  *
- * @param rewards those that will score the episodes
- * @param optionalColumns those of the task
+ * @param rewards the rewards that will score the episodes
+ * @param optionalColumns the task's optional columns
  */
 record BoundEnvironment(
         PythonEnvironment spec, WorkerProgram program, Map<String, Reward> rewards, Set<String> optionalColumns)

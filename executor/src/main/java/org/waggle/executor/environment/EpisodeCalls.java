@@ -22,10 +22,10 @@ import org.waggle.executor.python.WorkerMessages;
  * @param isFirst whether it is the first worker of its {@link WorkerPool}
  */
 record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonProcess> start, boolean isFirst) {
-    /** Imports may take much longer than a call. */
+    /** Time limit for loading the environment's code. Imports may take much longer than a call. */
     static final int LOAD_SECONDS = 600;
 
-    /** A worker that takes longer to abandon a call is frozen, as when native code holds Python's global lock. */
+    /** Time limit for abandoning a hung call. A worker that takes longer counts as frozen, as when native code holds Python's GIL. */
     private static final int ABANDON_SECONDS = 5;
 
     /** The worker died or was killed during a call. */
@@ -44,10 +44,9 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
     }
 
     /**
-     * Runs requests in the worker. They may run twice, the second time in a new process.
+     * Runs requests in the worker. If the worker is lost, they may run again in a new process.
      *
-     * @param blocks whether they run synchronous code; without threads, they and their time limits then start when the
-     *     worker is free
+     * @param blocks whether the requests run synchronous code. Unless the environment uses threads, such requests wait until the worker is free, and only then do their time limits start.
      */
     <R> R run(boolean blocks, Function<PythonProcess, R> requests) {
         boolean isAlone = blocks && !spec.threads();
@@ -116,7 +115,7 @@ record EpisodeCalls(PythonEnvironment spec, PythonCalls worker, Supplier<PythonP
         }
     }
 
-    /** Returns where the call hangs, if that is known. */
+    /** Makes the worker abandon an episode's hung call, and returns where the call hangs, if that is known. */
     private String abandon(PythonProcess process, long episode, String message) {
         try {
             Future<String> abandoned = process.send(

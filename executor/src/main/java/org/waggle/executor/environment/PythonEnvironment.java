@@ -26,13 +26,13 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     /** Returns whether each episode has a thread; otherwise a worker runs its calls in turn on its main thread. */
     boolean threads();
 
-    /** Returns the most worker processes in one JVM; 0 if that follows from what a worker costs. */
+    /** Returns the maximum worker processes per JVM; 0 to derive the limit from a worker's memory use and load time. */
     int workers();
 
-    /** Returns what the worker needs to define the environment. */
+    /** Returns the settings from which a worker defines the environment. */
     ObjectNode settings();
 
-    /** Returns the settings as JSON, less the file, whose name may change. */
+    /** Returns the settings as JSON, without the file name, which may change. */
     default String definition() {
         return settings().<ObjectNode>without("file").toString();
     }
@@ -43,11 +43,11 @@ public sealed interface PythonEnvironment extends Environment, PythonComponent p
     }
 
     /**
-     * Returns an environment that also calls the reward functions of its own file, which receive its instances.
+     * Returns an environment that also calls the reward functions in its Python file, passing them the environment instances.
      *
-     * @param environment returned as it is unless {@link #bind} returned it
-     * @param rewards bound to the current step
-     * @param optionalColumns those of the task
+     * @param environment returned unchanged unless it is a result of {@link #bind}
+     * @param rewards the rewards, bound to the current step
+     * @param optionalColumns the task's optional columns
      */
     static Environment withRewards(Environment environment, Map<String, Reward> rewards, Set<String> optionalColumns) {
         return environment instanceof BoundEnvironment bound

@@ -27,7 +27,7 @@ import org.waggle.executor.python.WorkerMessages;
 import org.waggle.executor.reward.external.RewardRequest;
 import org.waggle.executor.reward.external.TrlArguments;
 
-/** An episode in a Python worker. If the worker is lost, the episode is restored by repeating its calls in the next. */
+/** An episode in a Python worker. If the worker is lost, the episode is restored by replaying its calls in the replacement worker. */
 final class PythonEpisode implements Episode, InstanceRelay.Owner {
     private static final AtomicLong IDS = new AtomicLong();
 
@@ -47,7 +47,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
     private boolean isFinished;
     private boolean isReusable;
 
-    /** A response may be large, so only its hash is kept. */
+    /** A past call, recorded for replay. A response may be large, so only its hash is kept. */
     private record Exchange(ObjectNode request, String what, int responseHash) {}
 
     private PythonEpisode(WorkerPool pool, Seed group, int sample, boolean isKeptForRewards, ToolNotes notes) {
@@ -133,7 +133,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         }
     }
 
-    /** Returns whether it has only functions, and no instance. */
+    /** Returns whether the environment has only tool functions, so that the episode has no environment instance. */
     private boolean isStateless() {
         return calls().spec().factory().isEmpty();
     }
@@ -171,7 +171,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
                 .asText();
     }
 
-    /** An instance in the reward functions' own worker is first restored if necessary. */
+    /** Returns a handle to the episode's environment instance. If the instance belongs to the worker that runs the reward functions, first restores it there if necessary. */
     @Override
     public InstanceRelay.Instance instance() {
         return new InstanceRelay.Instance(
@@ -227,7 +227,7 @@ final class PythonEpisode implements Episode, InstanceRelay.Owner {
         }
     }
 
-    /** Later requests follow this one, so it needs no response. */
+    /** Closes the episode in its worker. Does not wait for a response, because later requests are queued behind this one. */
     @Override
     public void release() {
         if (worker != null) {

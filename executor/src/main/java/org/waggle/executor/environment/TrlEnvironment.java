@@ -13,10 +13,7 @@ import org.waggle.common.spi.Resource;
 import org.waggle.common.storage.Json;
 import org.waggle.executor.python.PythonCode;
 
-/**
- * The {@code tools} and {@code environment_factory} of TRL's {@code GRPOTrainer}. Unlike there, episodes run
- * concurrently, in several processes.
- */
+/** The {@code tools} and {@code environment_factory} of TRL's {@code GRPOTrainer}. Unlike in TRL, episodes run concurrently, in several processes. */
 @Doc("Python tools or an environment class written for TRL's GRPOTrainer. The run stores the code.")
 public record TrlEnvironment(
         @Resource(Resource.Kind.PYTHON)
@@ -57,9 +54,9 @@ public record TrlEnvironment(
         implements PythonEnvironment {
     /** When the calls of async tools run within a turn. */
     public enum AsyncCalls {
-        /** One after another, among the others as the policy wrote them. */
+        /** Async and synchronous calls run one at a time, in the order in which the policy generated them. */
         IN_ORDER,
-        /** Together, after the synchronous calls. Their observations come last too. */
+        /** Async calls run concurrently, after the synchronous calls. Their observations come last too. */
         LAST
     }
 

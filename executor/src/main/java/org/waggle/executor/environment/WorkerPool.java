@@ -23,10 +23,7 @@ import org.waggle.executor.python.PythonCalls;
 import org.waggle.executor.python.PythonProcess;
 import org.waggle.executor.python.WorkerProgram;
 
-/**
- * The worker processes of an environment in this JVM. An episode stays with one worker, and gets a new one if all have
- * episodes and the limit allows it. The first worker also calls the reward functions of the same code.
- */
+/** The worker processes of an environment in this JVM. An episode stays with one worker. A new episode gets a new worker if all workers are busy and the limit allows it. The first worker also calls the reward functions in the environment's code. */
 final class WorkerPool implements PythonCalls.Pool {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
     private static final ExecutorService WATCHERS = Background.pool("waggle-python-memory", 8);
@@ -42,7 +39,7 @@ final class WorkerPool implements PythonCalls.Pool {
     private volatile boolean usesGpu;
     private volatile String libraries = "";
 
-    /** 0 until a second worker is needed. */
+    /** Maximum number of workers; 0 (undecided) until a second worker is needed. */
     private int limit;
 
     private WorkerCost cost = new WorkerCost(0, 0);
@@ -105,10 +102,7 @@ final class WorkerPool implements PythonCalls.Pool {
         }
     }
 
-    /**
-     * Returns the worker in which an episode without state calls a tool: its own, unless that is now beyond the limit.
-     * A tool may load a model on its first call, so other workers wait until that call's memory stops growing.
-     */
+    /** Returns the worker in which a stateless episode calls a tool: its assigned worker, unless the worker limit now excludes that worker. A tool may load a model on its first call, so other workers wait until that call's memory stops growing. */
     Worker admit(Worker worker, String tool) {
         if (spec.workers() > 0 || !blocking().contains(tool) || isSingle()) {
             return worker;
@@ -186,7 +180,7 @@ final class WorkerPool implements PythonCalls.Pool {
         return worker;
     }
 
-    /** The second worker shows what each one costs. */
+    /** Sets the worker limit. Unless one worker is enough, starts a second worker to measure the cost of each additional process. */
     private void decideLimit() {
         if (isSingle()) {
             limit = 1;
@@ -205,7 +199,7 @@ final class WorkerPool implements PythonCalls.Pool {
         }
     }
 
-    /** Code that locks a file or listens on a port can be loaded only once. Episodes then share the other workers. */
+    /** Removes and stops a worker that failed to load the code, so that episodes share the other workers. Code that locks a file or listens on a port can be loaded only once. */
     private synchronized void retire(Worker worker, RunException cause) {
         if (cause.kind() == FailureKind.INTERNAL) {
             throw cause;

@@ -88,7 +88,7 @@ public final class EpisodeLoop {
         return seen;
     }
 
-    /** Returns how many observations the agent saw only the beginning of. */
+    /** Returns the number of observations that were truncated for the agent. */
     int truncatedObservations() {
         return truncatedObservations;
     }

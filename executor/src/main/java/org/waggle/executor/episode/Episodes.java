@@ -93,7 +93,7 @@ public record Episodes(
         }
     }
 
-    /** An episode that failed before its first turn takes the prompt of another. */
+    /** Combines played episodes into a group. An episode that failed before its first turn has no prompt, and takes another episode's. */
     private static Group joined(Group empty, List<Played> played) {
         int[] usual = played.stream()
                 .map(Played::prompt)

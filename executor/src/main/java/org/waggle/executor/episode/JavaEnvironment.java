@@ -12,7 +12,7 @@ import org.waggle.common.spi.Episode;
 import org.waggle.common.spi.ServerEnvironment;
 import org.waggle.executor.guard.UserClasses;
 
-/** A class that implements {@link Environment}, by its name. */
+/** An environment given by the name of a Java class that implements {@link Environment}. */
 @Doc("A custom class (add its jar with --jars) that implements Environment.")
 public record JavaEnvironment(
         @Doc("Fully qualified name of a public class with a public no-argument constructor; instantiated once per JVM.")

@@ -38,7 +38,7 @@ public record Drift(
 
     private static final List<String> ADDED = List.of(PERPLEXITY, KL);
 
-    /** The added metrics come last, because the highest first metric selects the best checkpoint by default. */
+    /** Returns the metric names with the added metrics last, because by default the best checkpoint is the one that maximizes the first metric. */
     @Override
     public SortedSet<String> metrics() {
         SortedSet<String> metrics = new TreeSet<>(

@@ -77,7 +77,7 @@ public record CompletionEncoder(Prompts prompts) {
         return MaskedTokens.of(passages.subList(0, end));
     }
 
-    /** The first passage is the prompt. */
+    /** Joins the passages, up to the last trained one, into a sequence whose prompt is the first passage. */
     private static TrainingSequence sequence(List<Passage> passages) {
         return sequence(upToLastTrained(passages), passages.get(0).tokens().length);
     }

@@ -142,7 +142,7 @@ public record ItemWorker(List<Guarded<AdvantageEstimator>> estimators, Behaviour
                 withoutOutput(completion.attachments()));
     }
 
-    /** The output is for rewards and people; training does not read it. */
+    /** Returns the attachments without the generated output, which rewards and users need but training does not. */
     private static Map<String, Attachment> withoutOutput(Map<String, Attachment> attachments) {
         Map<String, Attachment> rest = new TreeMap<>(attachments);
         rest.remove(Attachment.OUTPUT);

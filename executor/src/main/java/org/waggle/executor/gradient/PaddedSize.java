@@ -40,7 +40,7 @@ final class PaddedSize {
         padding = cost.padding();
     }
 
-    /** Returns the tokens that the rows count as. */
+    /** Returns the number of tokens that the padded rows count for against the micro-batch limit. */
     double tokens() {
         return padding.weight() * (roots.tokens(padding) + branches.tokens(padding));
     }

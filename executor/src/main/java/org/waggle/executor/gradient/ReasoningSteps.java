@@ -52,10 +52,7 @@ public record ReasoningSteps(String separator) implements Serializable {
         return ends;
     }
 
-    /**
-     * Returns the number of tokens up to the end of each step of a completion, [steps]. Lines that the chat template
-     * adds before it, such as Qwen3's empty reasoning block, are no steps.
-     */
+    /** Returns the number of tokens up to the end of each step of a completion, [steps]. Lines that the chat template adds before the completion, such as Qwen3's empty reasoning block, do not count as steps. */
     public int[] ends(Tokenizer tokenizer, int[] tokens, String completion) {
         int[] ends = ends(tokenizer, tokens, tokens.length);
         return Arrays.copyOfRange(ends, Math.max(0, ends.length - count(completion)), ends.length);
@@ -64,8 +61,8 @@ public record ReasoningSteps(String separator) implements Serializable {
     /**
      * Returns the number of tokens up to the end of each given step, [steps]. Steps may contain the separator.
      *
-     * @param tokens of the completion; the last step ends with them
-     * @throws RunException if a step is blank or the tokens lack it
+     * @param tokens the completion's tokens; the last step ends at the last token
+     * @throws RunException if a step is blank or does not occur in the decoded tokens
      */
     static int[] locate(Tokenizer tokenizer, int[] tokens, List<String> steps) {
         String text = tokenizer.decode(tokens);

@@ -13,9 +13,9 @@ import org.waggle.executor.engine.Policy;
 import org.waggle.executor.engine.TokenScores;
 
 /**
- * Computes how much more likely the sampling policy found each token than the reference policy does.
+ * Computes each token's log-probability under the sampling policy minus its log-probability under the reference policy.
  *
- * @param microBatchTokens largest number of computed tokens of a pass
+ * @param microBatchTokens maximum tokens per forward pass
  */
 public record ReferenceLogRatios(int microBatchTokens) implements Serializable {
 

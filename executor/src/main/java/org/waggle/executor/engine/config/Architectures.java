@@ -20,7 +20,7 @@ public final class Architectures {
     /**
      * Returns all architectures by {@code model_type}.
      *
-     * @throws RunException if two jars register the same one
+     * @throws RunException if two jars register the same model type
      */
     public static SortedMap<String, Architecture> all() {
         return of(Plugin.installed());

@@ -64,12 +64,12 @@ public final class ClassifierConfig {
         return root.has(PROMPTS) || root.has(SCORED_TOKEN);
     }
 
-    /** Whether it was trained on prompts without a chat template. */
+    /** Returns whether the model was trained on prompts without a chat template. */
     public boolean hasPlainPrompts() {
         return root.path(PROMPTS).asText().equals("plain");
     }
 
-    /** Returns where the score is read. Earlier releases recorded only the prompt format. */
+    /** Returns the token at which the score is read. For models from earlier releases, which recorded only the prompt format, this is {@code END_OF_TURN}. */
     public ScoredToken scoredToken() {
         if (!root.has(SCORED_TOKEN)) {
             return root.has(PROMPTS) && !root.has(INPUT) ? ScoredToken.END_OF_TURN : ScoredToken.LAST;
@@ -82,7 +82,7 @@ public final class ClassifierConfig {
                         FILE, SCORED_TOKEN, root.path(SCORED_TOKEN)));
     }
 
-    /** Whether it names a sequence classification class, which that of a base encoder does not. */
+    /** Returns whether the configuration names a sequence classification class. A base encoder's configuration does not. */
     public boolean isClassifier() {
         return Architectures.isClassifier(node());
     }
@@ -97,7 +97,7 @@ public final class ClassifierConfig {
         return node().number("initializer_range", 0.02);
     }
 
-    /** Returns what an encoder reads; never {@code AUTO}. */
+    /** Returns an encoder's input format; never {@code AUTO}. */
     public EncoderInput input() {
         return EncoderInput.valueOf(
                 node().oneOf(INPUT, "pair", "joined", "completion").toUpperCase(Locale.ROOT));
@@ -108,13 +108,13 @@ public final class ClassifierConfig {
         return node().flag(TRUNCATE, false);
     }
 
-    /** Returns it with an encoder's input recorded; {@code AUTO} records the current one. */
+    /** Returns a copy that records an encoder's input format; {@code AUTO} records the current format. */
     public ClassifierConfig withInput(EncoderInput input) {
         String name = (input == EncoderInput.AUTO ? input() : input).name().toLowerCase(Locale.ROOT);
         return new ClassifierConfig(root.deepCopy().put(INPUT, name));
     }
 
-    /** Returns it with truncation enabled. */
+    /** Returns a copy with truncation enabled. */
     public ClassifierConfig truncating() {
         return new ClassifierConfig(root.deepCopy().put(TRUNCATE, true));
     }
@@ -128,7 +128,7 @@ public final class ClassifierConfig {
         return Multimodal.textKeys(root).path(PADDING).asInt(-1);
     }
 
-    /** Whether it states the number of labels. */
+    /** Returns whether the configuration specifies the labels or their number. */
     public boolean hasLabels() {
         return root.hasNonNull(LABELS) || root.hasNonNull("num_labels");
     }
@@ -140,21 +140,21 @@ public final class ClassifierConfig {
                 .toList();
     }
 
-    /** Whether several labels would exclude each other, so that their probabilities are a softmax. */
+    /** Returns whether the labels, if there are several, are mutually exclusive, so that their probabilities are a softmax. */
     public boolean hasExclusiveLabels() {
         return !isTrainedHere()
                 && !Set.of("multi_label_classification", REGRESSION)
                         .contains(root.path(PROBLEM).asText());
     }
 
-    /** Returns the configuration of the same decoder with a new head: unnamed labels and no padding token. */
+    /** Returns a copy for a decoder with a new classification head: unnamed labels and no padding token. */
     public ClassifierConfig withHead(int labels) {
         ObjectNode changed = root.deepCopy();
         textKeys(changed).putNull(PADDING);
         return new ClassifierConfig(changed).withEncoderHead(labels);
     }
 
-    /** Sets the classification head of an encoder, which keeps its padding token: RoBERTa's positions depend on it. */
+    /** Returns a copy for an encoder with a new classification head. Keeps the padding token, on which RoBERTa's position ids depend. */
     public ClassifierConfig withEncoderHead(int labels) {
         ObjectNode changed = root.deepCopy();
         changed.putArray("architectures").add(Architectures.classifier(node()));
@@ -162,7 +162,7 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed).imported().withLabels(labels);
     }
 
-    /** Returns it with transformers' default names for a number of labels. */
+    /** Returns a copy with {@code count} labels, under transformers' default names. */
     public ClassifierConfig withLabels(int count) {
         ObjectNode changed = root.deepCopy();
         ObjectNode names = changed.putObject(LABELS);
@@ -174,7 +174,7 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed);
     }
 
-    /** Returns it for a head that regresses on ratings, with the attributes as its labels. */
+    /** Returns a copy for a head that regresses on ratings, with the attributes as its labels. */
     public ClassifierConfig withAttributes(List<String> attributes) {
         ObjectNode changed = root.deepCopy().put(PROBLEM, REGRESSION);
         ObjectNode names = changed.putObject(LABELS);
@@ -186,17 +186,17 @@ public final class ClassifierConfig {
         return new ClassifierConfig(changed);
     }
 
-    /** Whether its outputs estimate the same reward, so that their mean is a score. */
+    /** Returns whether all outputs of the head estimate one reward, so that their mean is the score. */
     public boolean isEnsemble() {
         return isTrainedHere() && !root.path(PROBLEM).asText().equals(REGRESSION);
     }
 
-    /** Returns it without Waggle's keys, for a head that another library trained. */
+    /** Returns a copy without Waggle's prompt format and scored token, for a head that another library trained. */
     public ClassifierConfig imported() {
         return new ClassifierConfig(root.deepCopy().remove(List.of(PROMPTS, SCORED_TOKEN)));
     }
 
-    /** Returns it with a padding token. */
+    /** Returns a copy with the given padding token. */
     public ClassifierConfig withPadding(int id) {
         ObjectNode changed = root.deepCopy();
         textKeys(changed).put(PADDING, id);
@@ -207,17 +207,17 @@ public final class ClassifierConfig {
         return (ObjectNode) Multimodal.textKeys(config);
     }
 
-    /** Returns it with the scored token recorded. */
+    /** Returns a copy that records the scored token. */
     public ClassifierConfig scoredAt(ScoredToken token) {
         return new ClassifierConfig(root.deepCopy().put(SCORED_TOKEN, token.stored()));
     }
 
-    /** Returns it with the prompt format and scored token of a training run. */
+    /** Returns a copy that records the prompt format and scored token of a training run. */
     public ClassifierConfig trained(PromptRecipe prompts, ScoredToken token) {
         return trained(prompts).scoredAt(token);
     }
 
-    /** Returns it with the prompt format of a training run. */
+    /** Returns a copy that records the prompt format of a training run. */
     public ClassifierConfig trained(PromptRecipe prompts) {
         String format = prompts instanceof PromptRecipe.Chat ? "chat" : "plain";
         return new ClassifierConfig(root.deepCopy().put(PROMPTS, format));

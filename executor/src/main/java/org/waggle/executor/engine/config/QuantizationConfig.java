@@ -9,9 +9,9 @@ import org.waggle.common.architecture.ConfigNode;
 import org.waggle.common.architecture.Multimodal;
 import org.waggle.common.failure.RunException;
 
-/** The keys of a {@code config.json} that say how its weights are quantized. */
+/** The keys of a {@code config.json} that describe how the model's weights are quantized. */
 public final class QuantizationConfig {
-    /** What to use in place of an unsupported format. */
+    /** The advice in error messages about an unsupported quantization format. */
     public static final String REMEDY =
             "use the unquantized model, with quantization nf4 if memory is short, or its bitsandbytes NF4 version";
 
@@ -20,7 +20,7 @@ public final class QuantizationConfig {
 
     private QuantizationConfig() {}
 
-    /** Refuses every format but bitsandbytes NF4, by name. */
+    /** Rejects every quantization format but bitsandbytes NF4, with an error that names the format. */
     static void requireSupported(ConfigNode config) {
         unsupported(config)
                 .or(() -> unsupported(new ConfigNode(Multimodal.textKeys(config.node()), config.where())))

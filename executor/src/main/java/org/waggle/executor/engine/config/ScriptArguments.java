@@ -61,9 +61,9 @@ public record ScriptArguments(TextShape shape, ComputeSettings settings) {
     }
 
     /**
-     * Describes what {@code FrozenLoader} and {@code Adapter.factors} make the argument {@code extras} from.
+     * Returns the parameter groups and adapter layout from which {@code FrozenLoader} and {@code Adapter.factors} build the script's argument {@code extras}.
      *
-     * @param quantized tells which of the base's matrices are in NF4
+     * @param quantized tests whether a matrix of the base model is in NF4
      */
     public Map<String, Object> extras(Lora lora, Predicate<Parameter> quantized) {
         ParameterLayout base = shape.layout();
@@ -101,10 +101,7 @@ public record ScriptArguments(TextShape shape, ComputeSettings settings) {
         return arguments;
     }
 
-    /**
-     * Returns the rows and tokens of the largest prefill and of the cache, if every slot has its own prompt; and the
-     * tokens of the largest append and span.
-     */
+    /** Returns the largest decoding shapes, assuming that every slot has its own prompt: the rows and tokens of a prefill ({@code ids}) and of the KV cache ({@code cache}), and the tokens of an append and of one span ({@code append}). */
     public Map<String, Object> decoding(int slots, int promptTokens, int tokens) {
         int length = Padding.prompt(promptTokens);
         return Map.of(

@@ -9,10 +9,7 @@ import org.waggle.executor.engine.Padding;
 import org.waggle.executor.engine.PrefillLimits;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/**
- * One forward pass of an append (spans.py), over packed tokens. Where a slot's tokens are cut into spans depends on
- * that slot alone.
- */
+/** One forward pass that appends packed tokens to sequences in the KV cache (spans.py). Each slot's tokens are split into spans independently of the other slots. */
 final class AppendPass {
 
     private final List<Span> spans = new ArrayList<>();

@@ -25,7 +25,7 @@ final class DecodingModel {
         this.policy = policy;
     }
 
-    /** Returns the model, which stays until it is released as often as it was acquired. */
+    /** Returns the model, which stays in memory until every call of this method has a matching release. */
     IValue acquire() {
         return model.acquire(() -> policy.settings().gpu().isPresent() ? withoutCopies() : withCopies());
     }
@@ -34,7 +34,7 @@ final class DecodingModel {
         model.release();
     }
 
-    /** Returns a model that multiplies with the weights as they are. The caller closes it. */
+    /** Returns a model that uses the policy's weights directly, without decoding copies. The caller closes it. */
     IValue withoutCopies() {
         try (IValue none = copies(Map.of(), Map.of())) {
             return policy.decoding().model(none);
@@ -57,7 +57,7 @@ final class DecodingModel {
         }
     }
 
-    /** Returns the type that applies here, so that policies whose copies would be equal share one. */
+    /** Returns the effective dtype of the decoding copy for this policy and machine. Copies are keyed by it, not by the requested dtype, so that equal copies are shared. */
     private DecodingPrecision type() {
         ComputeSettings settings = policy.settings();
         DecodingPrecision requested = settings.decodingWeights();

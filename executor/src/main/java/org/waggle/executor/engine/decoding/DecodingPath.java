@@ -8,7 +8,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 
 /** The calls into a policy's script that differ between the tuned and the general path. */
 public interface DecodingPath {
-    /** What {@link #step} returns if it captured no CUDA graph. */
+    /** The value that {@link #step} returns if it captured no CUDA graph. */
     long NO_GRAPH = -1;
 
     /** Returns the fastest form on the policy's device. */
@@ -21,11 +21,11 @@ public interface DecodingPath {
     IValue matrices(IValue model);
 
     /**
-     * Computes prompts.
+     * Prefills a batch of prompts.
      *
-     * @param ids [B, L], padded on the right
-     * @param lengths [B]
-     * @return their cache entries (slots.py), which belong to the owner
+     * @param ids token ids, [B, L], padded on the right
+     * @param lengths prompt lengths, [B]
+     * @return the prompts' cache entries (slots.py), which belong to {@code owner}
      */
     List<PtNDArray> prefill(IValue model, PtNDArray ids, PtNDArray lengths, PtNDManager owner);
 
@@ -53,8 +53,6 @@ public interface DecodingPath {
      */
     long step(TorchArguments arguments, PtNDArray graphBuffer);
 
-    /**
-     * Feeds as {@link #step} does, given its {@link #stepArguments} and the feed; returns logits [rows, vocabulary].
-     */
+    /** Runs the forward pass of {@link #step} without sampling, and returns the logits, [rows, vocabulary]. The arguments are {@link #stepArguments} followed by the step's input tensor. */
     PtNDArray logits(TorchArguments arguments, PtNDManager owner);
 }

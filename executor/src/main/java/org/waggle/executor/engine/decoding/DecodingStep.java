@@ -102,7 +102,7 @@ final class DecodingStep implements AutoCloseable {
         }
     }
 
-    /** Runs a step with a bias for each row, [rows]; returns what {@link #run} does. It is never a CUDA graph. */
+    /** Like {@link #run(Order, PtNDManager)}, with a logit bias for each row, [rows]. Never uses a CUDA graph. */
     PtNDArray run(Order order, List<Bias> biases, PtNDManager scope) {
         PtNDArray out = Tensors.empty(scope, DataType.FLOAT32, DRAWN, order.rows());
         try (TorchArguments arguments = new TorchArguments()) {

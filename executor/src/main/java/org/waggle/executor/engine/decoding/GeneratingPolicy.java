@@ -22,7 +22,7 @@ public abstract class GeneratingPolicy extends TorchPolicy {
         super(tensors);
     }
 
-    /** Narrows a policy for benchmarks of the engine's internals. */
+    /** Casts a policy to this class for benchmarks of the engine's internals, or throws if it is not a decoder. */
     static GeneratingPolicy of(Policy policy) {
         if (policy instanceof GeneratingPolicy generating) {
             return generating;

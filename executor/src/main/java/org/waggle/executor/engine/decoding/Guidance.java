@@ -17,7 +17,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 final class Guidance {
     private Guidance() {}
 
-    /** Adds {@code others}, {@code named} and {@code shifts}. */
+    /** Appends the logit biases as three script arguments: {@code others}, each row's bias for unlisted tokens; {@code named}, the listed (row, token) pairs; and {@code shifts}, the biases of those pairs. */
     static void addBiases(List<Bias> biases, TorchArguments arguments, PtNDManager scope) {
         float[] others = new float[biases.size()];
         FloatBuffer shifts = FloatBuffer.allocate(
@@ -32,7 +32,7 @@ final class Guidance {
                 .tensor(Tensors.floats(scope, shifts.array(), shifts.capacity()));
     }
 
-    /** Returns each row's {@code top} most likely tokens, followed by its named ones. */
+    /** Returns each row's {@code top} most likely tokens, followed by the tokens that {@code named} lists for the row. */
     static List<Candidates> candidates(
             GeneratingPolicy policy,
             PtNDArray logits,
@@ -67,7 +67,7 @@ final class Guidance {
         return candidates;
     }
 
-    /** An empty tensor has no memory to view. */
+    /** Returns a view of a tensor's values, or an empty buffer for an empty tensor, which has no memory to view. */
     private static FloatBuffer floats(PtNDArray tensor) {
         return tensor.size() == 0 ? FloatBuffer.allocate(0) : Tensors.floats(tensor);
     }

@@ -3,17 +3,14 @@ package org.waggle.executor.engine.decoding;
 import java.util.Arrays;
 import org.waggle.executor.engine.Padding;
 
-/**
- * Cuts the rows of a step into runs that attend in one call ({@code Runs} in attention.py), so that no row is padded
- * further than keeps its bits.
- */
+/** Splits the rows of a decoding step into runs of consecutive rows that share one attention call ({@code Runs} in attention.py), so that no row is padded to a length that changes its rounding. */
 final class KeyRuns {
     private KeyRuns() {}
 
     /**
-     * Returns [2, n]: the rows of each run, and the keys that they read.
+     * Returns [2, n]: the number of rows in each run, and the number of keys that the run reads.
      *
-     * @param lengths keys of each row; 0 for an idle row, which joins any run
+     * @param lengths number of keys of each row; 0 for an idle row, which can join any run
      */
     static int[] of(int[] lengths) {
         int[] rows = new int[lengths.length];

@@ -36,7 +36,7 @@ public final class SlotCache implements AutoCloseable {
         return entries;
     }
 
-    /** Returns the entries from a row on, as views that belong to the owner unless it is row 0. */
+    /** Returns views of the cache tensors from {@code row} on, which belong to {@code owner}. For row 0, returns the cache's own tensors. */
     List<PtNDArray> entriesFrom(int row, PtNDManager owner) {
         if (row == 0) {
             return entries;

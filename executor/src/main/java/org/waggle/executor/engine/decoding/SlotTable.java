@@ -59,7 +59,7 @@ final class SlotTable {
         pending[slot] = NOTHING_TO_FEED;
     }
 
-    /** Records appended tokens; if there are any, the pending one was fed with them. */
+    /** Records that tokens were appended to a slot. A non-empty append also clears the pending token, which was fed with it. */
     void extend(int slot, int tokens) {
         lengths[slot] += tokens;
         prompts[slot] = lengths[slot];
@@ -77,7 +77,7 @@ final class SlotTable {
         pending[slot] = token;
     }
 
-    /** Copies what each slot of {@code from} holds to the slot of {@code to} at the same index, all at once. */
+    /** Copies the lengths and pending token of slot {@code from[i]} to slot {@code to[i]}, for all i at once. */
     void copy(int[] from, int[] to) {
         for (int[] bySlot : List.of(prompts, lengths, pending)) {
             int[] before = bySlot.clone();

@@ -13,7 +13,7 @@ import org.waggle.common.spi.DecodingSession.Candidates;
 import org.waggle.common.spi.DecodingSession.Draw;
 import org.waggle.executor.engine.runtime.Tensors;
 
-/** Consecutive rows of the cache that one call of the script steps: it writes their input and reads their output. */
+/** A range of KV cache rows that one script call advances by a token. Builds the call's input and reads its output. */
 final class StepRows {
     private static final float LARGEST_UNIFORM = 1 - 0x1p-22f;
 
@@ -23,7 +23,11 @@ final class StepRows {
     private final int[] slots;
     private final int[] own;
 
-    /** @param slots all that are stepped, also in other rows; a row without one is idle */
+    /**
+     * Selects {@code rows} cache rows, starting at {@code first}.
+     *
+     * @param slots all slots of this decoding step, including those outside the range; a row whose slot is not listed is idle
+     */
     StepRows(SlotTable table, int first, int rows, int[] slots) {
         this.table = table;
         this.first = first;
@@ -68,7 +72,7 @@ final class StepRows {
         return new DecodingStep.Order(tensor, first, used, isolated ? KeyRuns.of(keys) : new int[0], early, settings);
     }
 
-    /** Copies the script's output to these rows' part of a draw, and appends their tokens to their slots. */
+    /** Copies the script's output into these rows' entries of {@code draw}, and appends each sampled token to its slot. */
     void read(FloatBuffer out, Draw draw) {
         for (int i : own) {
             int row = row(i);
@@ -80,7 +84,7 @@ final class StepRows {
         }
     }
 
-    /** Returns a value for each of these rows, given one for each of the slots. */
+    /** Reorders per-slot values into one value per row of this range. Idle rows get {@code idle}. */
     <T> List<T> byRow(List<T> bySlot, T idle) {
         List<T> values = new ArrayList<>(Collections.nCopies(rows, idle));
         IntStream.of(own).forEach(i -> values.set(row(i), bySlot.get(i)));
@@ -95,7 +99,7 @@ final class StepRows {
         }
     }
 
-    /** An idle row is fed token 0 after its last token, where the next real one overwrites it. */
+    /** Initializes every row's input as idle. An idle row is fed token 0 after its last token, a position that its next real token overwrites. */
     private void writeIdle(FloatBuffer feed) {
         for (int row = 0; row < rows; row++) {
             feed.put(row, 0);

@@ -11,7 +11,7 @@ import org.waggle.executor.engine.runtime.TorchArguments;
 
 /** Decoding on the general path, by network_api.py. */
 record NetworkDecoding(NetworkPolicy policy) implements DecodingPath {
-    /** Steps are eager on GPUs too: a CUDA graph cannot capture shapes that depend on data, as those of experts do. */
+    /** Returns {@code GROWING}, even on GPUs: a CUDA graph cannot capture data-dependent shapes, such as those in a mixture of experts. */
     @Override
     public DecodingForm form() {
         return DecodingForm.GROWING;

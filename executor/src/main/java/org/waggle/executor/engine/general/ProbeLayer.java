@@ -38,7 +38,7 @@ final class ProbeLayer {
                 weights, layer.settings(), layer.attention(), layer.rotary(), layer.state(), layer.activations());
     }
 
-    /** Returns the weights of a gate's MLP at an inner width. */
+    /** Returns the weights of the MLP that a gate projection belongs to, resized to the given inner width. */
     private static Set<Weight> mlp(Weight gate, int width) {
         int hidden = gate.shape().get(1);
         return Set.of(

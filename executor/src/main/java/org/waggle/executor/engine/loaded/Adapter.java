@@ -56,10 +56,10 @@ public final class Adapter {
     }
 
     /**
-     * Returns the extras {@code NAME.a} and {@code NAME.b} of operands.py.
+     * Returns the LoRA factors as the entries {@code NAME.a} and {@code NAME.b} of the script's {@code extras} (operands.py).
      *
-     * @param names NAME for an index in the base's {@link ParameterLayout#groups}
-     * @param like has the type to compute in
+     * @param names maps an index in the base's {@link ParameterLayout#groups} to NAME
+     * @param like a tensor with the dtype to compute in
      */
     Map<String, PtNDArray> factors(ParameterLayout base, IntFunction<String> names, PtNDArray like) {
         long[] joins = layout.joins(base);

@@ -25,7 +25,7 @@ import org.waggle.executor.engine.runtime.TorchRuntime;
  */
 final class BaseWeights {
 
-    /** Also guards the counts of users. */
+    /** The frozen bases loaded in this process. Also the lock that guards the reference counts. */
     private static final Map<Key, BaseWeights> FROZEN = new HashMap<>();
 
     private record Key(

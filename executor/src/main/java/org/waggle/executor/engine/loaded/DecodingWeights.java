@@ -4,19 +4,23 @@ import ai.djl.pytorch.jni.IValue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Weights in the form that decoding takes, which the first session makes and all sessions share. */
+/** A copy of the weights in the layout for decoding. The first decoding session creates it, and all sessions share it. */
 public final class DecodingWeights {
 
     private final boolean outlivesSessions;
     private @Nullable IValue value;
     private int sessions;
 
-    /** @param outlivesSessions whether they stay until {@link #free}, rather than until the last session ends */
+    /**
+     * Creates a holder that has no weights yet.
+     *
+     * @param outlivesSessions whether the weights are kept until {@link #free}, rather than until the last session ends
+     */
     public DecodingWeights(boolean outlivesSessions) {
         this.outlivesSessions = outlivesSessions;
     }
 
-    /** Returns the weights, which stay until they are released as often as they were acquired. */
+    /** Returns the weights, creating them with {@code make} if necessary. Each call needs a matching {@link #release}. */
     public synchronized IValue acquire(Supplier<IValue> make) {
         IValue held = value == null ? make.get() : value;
         value = held;

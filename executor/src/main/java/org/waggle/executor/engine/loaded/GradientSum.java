@@ -23,7 +23,7 @@ public final class GradientSum implements AutoCloseable {
         return sum.values();
     }
 
-    /** Returns an owner for views of the vector, which is closed with it. */
+    /** Returns the tensor manager for views of the vector. The manager is closed with this sum. */
     PtNDManager manager() {
         return manager;
     }
@@ -39,7 +39,7 @@ public final class GradientSum implements AutoCloseable {
         return new DeviceValues(name, from, Math.toIntExact(to - from));
     }
 
-    /** Zeroes it. */
+    /** Zeroes the sum. */
     public void reset() {
         sum.values().zero();
     }

@@ -9,14 +9,13 @@ import java.util.Optional;
 import org.waggle.common.failure.RunException;
 
 /**
- * A file's state when it was mapped. A mapping survives the file's deletion or replacement, but shows what is written
- * into it.
+ * A file's state when it was memory-mapped. A mapping survives the file's deletion or replacement, but reflects in-place writes.
  *
- * @param inode tells the file from a later one at the same path
+ * @param inode distinguishes the file from a later file at the same path
  */
 record MappedFileStamp(Path file, String inode, FileTime modified) {
 
-    /** Returns nothing if the file is gone. */
+    /** Returns a file's current state, or empty if the file is gone. */
     static Optional<MappedFileStamp> of(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -27,7 +26,7 @@ record MappedFileStamp(Path file, String inode, FileTime modified) {
         }
     }
 
-    /** Fails if the file was written to since, which would change the weights or crash the process. */
+    /** Fails if the file was modified in place since it was mapped, which would change the weights or crash the process. */
     void requireUnchanged() {
         if (of(file).filter(now -> now.inode.equals(inode) && !now.modified.equals(modified))
                 .isPresent()) {

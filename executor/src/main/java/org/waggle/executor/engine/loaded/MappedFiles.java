@@ -23,7 +23,7 @@ import org.waggle.executor.natives.CudaErrors;
 /** Maps weight files into memory, so that the executors of a machine share them through the page cache. */
 final class MappedFiles {
 
-    /** Libtorch's numbers of the types. */
+    /** Libtorch's integer code for each dtype. */
     private static final Map<Dtype, Integer> NUMBERS = Map.of(
             Dtype.F32,
             Tensors.dtypeCode(Precision.FLOAT32),
@@ -35,7 +35,7 @@ final class MappedFiles {
     private final TorchScript script = TorchRuntime.instance().script();
     private final PtNDManager owner;
 
-    /** TorchScript cannot reinterpret a tensor's type, so a file is mapped once for each type. */
+    /** The mapped files, by path and dtype. TorchScript cannot reinterpret a tensor's dtype, so a file is mapped once per dtype. */
     private final Map<Map.Entry<String, Dtype>, Optional<PtNDArray>> files = new HashMap<>();
 
     MappedFiles(PtNDManager owner) {

@@ -128,7 +128,7 @@ public final class PolicyTensors implements AutoCloseable {
                 loaded.weight(), extents.size() > 2 ? kernel : loaded.weight().getShape()));
     }
 
-    /** DJL passes a tensor by the name that it carries, so each policy needs views of its own. */
+    /** Returns this policy's own view of a shared tensor. DJL passes a tensor by the name set on it, so policies cannot share views. */
     private PtNDArray view(PtNDArray shared, Shape extents) {
         PtNDArray view = shared.reshape(extents);
         view.attach(manager);
@@ -184,7 +184,7 @@ public final class PolicyTensors implements AutoCloseable {
         return settings;
     }
 
-    /** Returns whether these are a LoRA policy's, or those of its base. */
+    /** Returns whether these tensors belong to a LoRA policy or to its base model. */
     public boolean isForLora() {
         return extras.containsKey("lora");
     }
@@ -204,7 +204,7 @@ public final class PolicyTensors implements AutoCloseable {
         return adapter;
     }
 
-    /** Returns an owner of tensors that are closed with these. */
+    /** Returns the tensor manager, which is closed with this object. */
     public PtNDManager manager() {
         return manager;
     }

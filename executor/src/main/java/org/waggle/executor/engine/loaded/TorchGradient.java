@@ -23,7 +23,7 @@ final class TorchGradient implements GradientAccumulator {
     private final GradientSum sum;
     private final TorchPolicy.Backward backward;
 
-    /** A sum of zero. */
+    /** Creates an accumulator with a zero gradient. */
     TorchGradient(TorchPolicy policy) {
         this.policy = policy;
         this.sum = new GradientSum(policy.settings(), policy.trained());

@@ -61,7 +61,7 @@ public final class TorchModule implements NativeModel {
         return new FlatVector(manager, 1, settings.precision(), 0).tensor();
     }
 
-    /** See operands.py. */
+    /** Appends the script's dictionary argument {@code extras}; see operands.py. */
     private void addExtras(Map<String, PtNDArray> extras) {
         model.addAll(TorchScript.dictionary("extras", extras));
     }
@@ -79,7 +79,7 @@ public final class TorchModule implements NativeModel {
         return initialized(definition, settings, module -> module.weights.load(source));
     }
 
-    /** As {@link #open}, for an adapter's base. Its output has the same bits as with a new adapter. */
+    /** Like {@link #open}, for an adapter's base model. The output is bitwise equal to the output with a newly initialized adapter. */
     public static TorchModule openBase(ModuleDefinition definition, ComputeSettings settings, WeightSource source) {
         return initialized(definition, settings, module -> {
             module.weights.load(source);
@@ -97,7 +97,7 @@ public final class TorchModule implements NativeModel {
         });
     }
 
-    /** Merging is faster, but bfloat16, and TF32 on a GPU, would round a small update out of the merged weights. */
+    /** Attaches an adapter. In float32 on a CPU it is merged into the weights, which is faster. Otherwise it stays separate, because bfloat16, and TF32 on a GPU, would round a small update away. */
     private void add(Adapter added) {
         adapter = added;
         if (settings.precision() == Precision.FLOAT32 && settings.gpu().isEmpty()) {

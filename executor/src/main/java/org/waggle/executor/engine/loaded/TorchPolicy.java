@@ -43,7 +43,7 @@ public abstract class TorchPolicy implements Policy {
         this.settings = tensors.settings();
     }
 
-    /** Creates a policy that owns the tensors, which are closed if that fails. */
+    /** Creates a policy that owns the tensors. Closes the tensors if creating the policy fails. */
     protected static <P extends TorchPolicy> P open(PolicyTensors tensors, Function<PolicyTensors, P> create) {
         try {
             return create.apply(tensors);
@@ -62,13 +62,13 @@ public abstract class TorchPolicy implements Policy {
     /** Returns the weights and extras, named for {@link TorchScript#withGradients}. */
     protected abstract NDList parameters();
 
-    /** Returns the model's other arguments, named in the same way. */
+    /** Returns the model's script arguments other than {@link #parameters}, named for {@link TorchScript#withGradients}. */
     protected abstract NDList constants();
 
     /** Appends {@link #parameters} and {@link #constants} for a call without gradients. */
     protected abstract TorchArguments model(TorchArguments arguments);
 
-    /** Returns the script's argument {@code reals}. */
+    /** Returns the script's argument {@code reals}: floating-point settings, including the temperature. */
     protected abstract PtNDArray reals(PtNDManager scope, double temperature);
 
     /** Prepares backward passes that add to a gradient of {@link #trained} values. */
@@ -179,9 +179,9 @@ public abstract class TorchPolicy implements Policy {
     }
 
     /**
-     * Refuses tokens that the model has no embedding for.
+     * Rejects tokens that the model has no embedding for. A tokenizer may have more ids than the model.
      *
-     * @throws RunException if there is one; a tokenizer may have more ids than the model
+     * @throws RunException if an id is outside the model's vocabulary
      */
     public void requireKnown(LongStream ids) {
         ids.filter(id -> id < 0 || id >= shape().vocabulary()).findFirst().ifPresent(id -> {

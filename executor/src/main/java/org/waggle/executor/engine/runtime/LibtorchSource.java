@@ -24,15 +24,13 @@ import org.waggle.common.failure.RunException;
  * @param place jar or folder
  */
 record LibtorchSource(String version, String flavor, String place) {
-    /**
-     * Names a folder with {@code libtorch.so}, on a shared path or in a container image; takes precedence over jars.
-     */
+    /** The environment variable that names a folder with {@code libtorch.so}, on a shared path or in a container image. The folder takes precedence over jars. */
     static final String FOLDER = "PYTORCH_LIBRARY_PATH";
 
-    /** Overrides the version that DJL looks for; PyTorch's container images set it to their own. */
+    /** The environment variable that overrides the version that DJL looks for. PyTorch's container images set it to their own version. */
     static final String VERSION = "PYTORCH_VERSION";
 
-    /** Selects the JNI binding that DJL uses with a folder. */
+    /** The environment variable that selects DJL's JNI binding when libtorch is loaded from a folder. */
     static final String FLAVOR = "PYTORCH_FLAVOR";
 
     private static final String JNI_ENTRY = "jnilib/pytorch.properties";

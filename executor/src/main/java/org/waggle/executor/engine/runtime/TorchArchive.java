@@ -19,7 +19,7 @@ import org.waggle.common.failure.RunException;
 
 /** Builds a TorchScript archive without weights: the engine's linked Python files, and an instance of their class. */
 public final class TorchArchive {
-    /** The general path of language models. */
+    /** The API that language models on the general path call. */
     public static final Api NETWORK_API = new Api("network_api", "architecture");
 
     /** The API that {@code TorchModule} calls. */

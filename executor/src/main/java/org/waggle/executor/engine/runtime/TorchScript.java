@@ -25,8 +25,7 @@ import org.waggle.executor.natives.CudaErrors;
 /**
  * A compiled script, through which all computation in libtorch goes.
  *
- * <p>The graph optimizer, the gradient mode and the thread count are thread-local in libtorch, and affect rounding. So
- * every call sets them on the one of the {@link EngineThreads} that runs it.
+ * <p>The graph optimizer, the gradient mode and the thread count are thread-local in libtorch, and affect rounding. So every call sets them on the {@link EngineThreads} thread that runs it.
  */
 public final class TorchScript {
     private static final String METHOD = "module_method:";
@@ -69,7 +68,7 @@ public final class TorchScript {
         return named(threads, method, inputs, manager, true);
     }
 
-    /** As {@link #withGradients}, without recording them. */
+    /** Like {@link #withGradients}, but records no gradients. */
     public List<PtNDArray> withoutGradients(int threads, String method, NDList inputs, PtNDManager manager) {
         return named(threads, method, inputs, manager, false);
     }

@@ -38,7 +38,7 @@ record DecoderActivationMemory(DecoderShape shape, Precision precision) implemen
         return tokens * shape.vocabulary() * precision.bytes();
     }
 
-    /** Returns the sizes on a GPU, where attention saves only its input and output. */
+    /** Returns the layers' memory use on a GPU, where attention saves only its input and output. */
     GpuMemory.Layers onGpu() {
         long qkv = FLOAT * (queries() + 2 * keys());
         long saved = 2 * stream() + qkv + FLOAT * (queries() + headNorms()) + feed() * precision.bytes();

@@ -27,7 +27,7 @@ public record DecoderVariant(
      */
     public record Multipliers(double embedding, double attention, double residual, double logits)
             implements Serializable {
-        /** Returns Llama's, which scales only the attention scores, by 1 / sqrt(headSize). */
+        /** Returns Llama's multipliers, which scale only the attention scores, by 1 / sqrt(headSize). */
         public static Multipliers llama(int headSize) {
             return new Multipliers(1, 1 / Math.sqrt(headSize), 1, 1);
         }
@@ -44,7 +44,7 @@ public record DecoderVariant(
         return new DecoderVariant(Collections.nCopies(layers, 0), Set.of(), Multipliers.llama(headSize), false);
     }
 
-    /** Returns the variant of a one-layer stand-in, which has a window if any layer does. */
+    /** Returns the variant for the one-layer model that tests batch invariance. Its layer has a sliding window if any layer here does. */
     DecoderVariant probe() {
         return new DecoderVariant(List.of(Collections.max(windows)), Set.of(), multipliers, fusedProjections);
     }

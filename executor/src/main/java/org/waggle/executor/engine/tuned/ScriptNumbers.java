@@ -20,7 +20,7 @@ public final class ScriptNumbers {
 
     private ScriptNumbers() {}
 
-    /** Returns the named numbers, followed by those of each layer. */
+    /** Returns the values of the fields of {@code Numbers}, followed by each layer's settings. */
     public static double[] of(DecoderShape shape, ComputeSettings settings, DecoderLayout layout) {
         DecoderVariant variant = shape.variant();
         DoubleStream.Builder numbers = DoubleStream.builder();
